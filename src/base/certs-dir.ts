@@ -23,3 +23,6 @@ export type CertificateRole = keyof typeof CERTS_DIR_FILES;
 export function renewalNoticeSeconds(lifetimeSeconds: number): number {
   return Math.min(CERTIFICATE_WARNING_DAYS * 86_400, Math.floor(lifetimeSeconds / 4));
 }
+
+/** The organizational unit of the CAs that `etcdutl certs` creates. */
+export const CA_UNIT = 'etcdutl certs';

@@ -3,6 +3,7 @@
 // In a --certs-dir only a newer list of the same CA takes revocations back, so a wrong file admits no
 // revoked certificate until a restart. A CRL that a flag names replaces the previous one, as in Go etcd.
 
+import { CA_UNIT } from '../../base/certs-dir.js';
 import type { Logger } from '../../base/log.js';
 import { systemWords } from '../../base/system-words.js';
 import type { Host } from '../../host/host.js';
@@ -12,7 +13,7 @@ import { WatchedFile } from './tls-files.js';
 export interface CrlState {
   /** Of the CAs that are trusted now. */
   readonly revokedCount: number;
-  /** When the newest list in force was issued; 0 if there is none. */
+  /** When their newest list was issued; 0 if there is none. */
   readonly issuedSeconds: number;
   readonly hasCrlError: boolean;
 }
@@ -77,9 +78,10 @@ export class CrlFile {
     this.report(cas, true);
     const { inForce = NONE, warned } = this;
     const isWrong = this.isInCertsDir || warned === UNUSABLE || warned === PARTIAL;
+    const lists = [...cas].flatMap((ca) => inForce.get(ca) ?? []);
     return {
-      revokedCount: [...cas].reduce((sum, ca) => sum + (inForce.get(ca)?.serials.size ?? 0), 0),
-      issuedSeconds: Math.max(0, ...Array.from(inForce.values(), (one) => one.issuedSeconds)),
+      revokedCount: lists.reduce((sum, { serials }) => sum + serials.size, 0),
+      issuedSeconds: Math.max(0, ...lists.map(({ issuedSeconds }) => issuedSeconds)),
       hasCrlError: warned !== undefined && isWrong,
     };
   }
@@ -91,7 +93,8 @@ export class CrlFile {
       const now = listed.get(ca);
       const lacking = [...before.serials].filter((serial) => !now?.serials.has(serial));
       if (lacking.length === 0) continue;
-      if (now !== undefined && isNewer(now, before)) {
+      // `etcdutl certs` drops no entry, so its shorter list comes from a restored directory.
+      if (now !== undefined && isNewer(now, before) && !ca.includes(CA_UNIT)) {
         const fields = { path: this.path, count: lacking.length };
         this.ports.log.warn('a newer certificate revocation list has dropped revocations', fields);
         continue;

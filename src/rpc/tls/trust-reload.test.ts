@@ -100,7 +100,7 @@ test('an empty or deleted CRL is an error, until its CA is retired', () => {
   world.disk.removeNow('/ca.crl');
   assert.deepEqual(credentials.checkTrust(), state(1, true));
   world.write('/ca.pem', nextCa);
-  assert.deepEqual(credentials.checkTrust(), state(0, false));
+  assert.deepEqual(credentials.checkTrust(), { ...state(0, false), issuedSeconds: 0 });
 });
 
 const IN_DIRECTORY = { crlPath: '/ca.crl', isCrlOptional: true };
@@ -136,6 +136,23 @@ test('only a newer CRL of the same CA takes a revocation back', () => {
     assert.deepEqual([revokedCount, hasCrlError, isRejected(credentials)], expected);
     assert.equal(world.lines.length, 1);
   }
+});
+
+test('a CRL of etcdutl certs takes no revocation back, as it comes from a restored directory', () => {
+  const ca = party('etcdutl certs');
+  const { world, credentials } = setUp(IN_DIRECTORY, pemOf([issue(ca, ca, { extensions: [CA] })]));
+  world.write('/ca.crl', listOf([7], numbered(1), ca));
+  assert.equal(credentials.checkTrust().revokedCount, 1);
+  world.write('/ca.crl', listOf([8, 9], numbered(2), ca));
+  const { revokedCount, hasCrlError } = credentials.checkTrust();
+  assert.deepEqual([revokedCount, hasCrlError], [3, true]);
+});
+
+test('the CRL of another CA counts as no CRL', () => {
+  const { world, credentials } = setUp({ crlPath: '/ca.crl' });
+  assert.ok(credentials.checkTrust().issuedSeconds > 0);
+  world.write('/ca.crl', crlOf(other, 7));
+  assert.equal(credentials.checkTrust().issuedSeconds, 0);
 });
 
 test('a trust file that is only partly understood is an error', () => {

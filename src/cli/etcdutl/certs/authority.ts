@@ -12,7 +12,7 @@ import {
 } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.js';
+import { CA_UNIT, CERTS_DIR_FILES, type CertificateRole } from '../../../base/certs-dir.js';
 import { decodePem, encryptedKeyError, normalizePem } from '../../../base/pem.js';
 import {
   type DistinguishedName,
@@ -48,7 +48,6 @@ export interface Identity extends Pick<IssuedCertificate, 'usage' | 'subject' | 
 
 export const CA_FILES = [CERTS_DIR_FILES.client.ca, CERTS_DIR_FILES.peer.ca] as const;
 export type CaFile = (typeof CA_FILES)[number];
-const CA_UNIT = 'etcdutl certs';
 const SERIAL_BYTES = 16;
 const KEY_ID_BYTES = 20;
 

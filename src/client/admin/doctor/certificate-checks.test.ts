@@ -91,6 +91,7 @@ for (const [name, members, inspected, expected] of [
     [],
     /^warning b .*neither flag/,
   ],
+  ['a newer CRL of equal length', [listing(a, 5, 2), listing(b, 6, 2)], [], /^info a .*older.*$/],
   ['a newer and shorter CRL', [listing(a, 5, 2), listing(b, 6, 1)], [], /^warning a .*knows 2.*$/],
   [
     'a newer CRL that lacks entries',

@@ -158,12 +158,36 @@ function currentCount(members: readonly MemberFacts[], flag: string): number {
   return Math.max(0, ...current.map(({ count }) => count));
 }
 
+/** Only advice, because a CA also issues new CRLs with the same entries. */
+function olderCrl(
+  member: MemberFacts,
+  members: readonly MemberFacts[],
+  flag: string,
+): Observation[] {
+  const seconds = gauge(member, CRL_TIME, flag);
+  const newer = members.filter(
+    (one) =>
+      seconds &&
+      !gauge(one, 'trust_file_error', flag) &&
+      (gauge(one, CRL_TIME, flag) ?? 0) > seconds,
+  );
+  if (newer.length === 0) return [];
+  return [
+    {
+      severity: 'info',
+      member: member.id,
+      message: `${labelOf(member)} has an older certificate revocation list than ${namesOf(newer)}, with as many entries.`,
+      fix: `If you have revoked a certificate since, replace the CRL in its --certs-dir, or the file that --${flag} names.`,
+    },
+  ];
+}
+
 function trustFiles(member: MemberFacts, members: readonly MemberFacts[]): Observation[] {
   return TRUST_FILES.flatMap(([flag, file]): Observation[] => {
     const current = currentCount(members, flag);
     const count = gauge(member, 'revoked_certificates', flag) ?? current;
     const hasError = gauge(member, 'trust_file_error', flag) === 1;
-    if (!hasError && count === current) return [];
+    if (!hasError && count === current) return olderCrl(member, members, flag);
     const problem = hasError
       ? `has a wrong or unusable certificate ${file.endsWith('.crl') ? 'revocation list' : 'authority file'}; its log has the reason`
       : `knows ${count} revoked certificates, but another member knows ${current}`;
