@@ -130,6 +130,8 @@ test('under a memory limit, a transaction is refused well within it', () => {
   for (const [totalMib, largestMib, isAllowed] of [
     [65, 1, true],
     [140, 139, true],
+    [160, 160, true],
+    [161, 161, false],
     [128, 100, true],
     [129, 100, false],
     [66, 1, false],
@@ -138,4 +140,12 @@ test('under a memory limit, a transaction is refused well within it', () => {
       assert.equal(allows(totalMib * MIB, largestMib * MIB), isAllowed, `${totalMib}`);
   read.retryOrFail();
   assert.match(events.join(), /exceeds 64 MiB/);
+});
+
+test('a single operation that cannot fit in memory is refused with its own cause', () => {
+  const { open, events } = start(64 * MIB, 256 * MIB);
+  const { attempt } = open();
+  assert.equal(attempt.allows(200 * MIB, 200 * MIB), false);
+  attempt.retryOrFail();
+  assert.match(events.join(), /memory limit of 256 MiB; read the keys in pages/);
 });

@@ -1,7 +1,7 @@
 // Bounds the responses that are being built. Above all, the operations of a transaction can read the
 // same records thousands of times.
 //
-// - No Txn response exceeds `txnBytesMax` plus its largest operation.
+// - No Txn response exceeds `txnBytesMax` plus its largest operation, and none the memory limit.
 // - Reads run side by side, and a response counts as unread only once it is complete. So those in
 //   progress share an eighth of that budget, and only one at a time may exceed it or RANGE_HEAD_BYTES.
 //   The others discard their work, once, and start again one after the other as the budget allows.
@@ -20,6 +20,9 @@ import { goOnIfRoom } from './answers.js';
 const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
 /** A writing Txn may return this much even if its client has not read earlier responses. */
 const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
+
+/** What a member needs beside a response that it holds whole. */
+const RESERVED_BYTES = 96 * 1_048_576;
 
 /** Any read may hold this much. It is also a tenant's head: full collections delay other tenants. */
 const SMALL_READ_BYTES = 262_144;
@@ -40,10 +43,14 @@ function limitText(budgets: Budgets): string {
   return `${Math.floor(txnBytesMax(budgets) / 1_048_576)} MiB`;
 }
 
+function exceedsMemory({ memoryLimitBytes }: Budgets, sizeBytes: number): boolean {
+  return sizeBytes > Math.max(RESERVED_BYTES, memoryLimitBytes - RESERVED_BYTES);
+}
+
 /** Beside other operations, even the largest must not take the response past half of the memory. */
 function isOverLimit(budgets: Budgets, totalBytes: number, largestBytes: number): boolean {
   const otherBytes = totalBytes - largestBytes;
-  if (otherBytes > txnBytesMax(budgets)) return true;
+  if (otherBytes > txnBytesMax(budgets) || exceedsMemory(budgets, totalBytes)) return true;
   return otherBytes > TXN_RESPONSE_GRANTED_BYTES && totalBytes > budgets.memoryLimitBytes / 2;
 }
 
@@ -63,8 +70,11 @@ export function discardedError({ revision, succeeded }: TxnResult, budgets: Budg
   );
 }
 
-function tooLargeError(budgets: Budgets): EtcdError {
-  const message = `etcdserver: the txn response exceeds ${limitText(budgets)}; ${ADVICE}`;
+function tooLargeError(budgets: Budgets, sizeBytes: number): EtcdError {
+  const memoryMib = Math.floor(budgets.memoryLimitBytes / 1_048_576);
+  const message = exceedsMemory(budgets, sizeBytes)
+    ? `etcdserver: the response does not fit in the memory limit of ${memoryMib} MiB; read the keys in pages, with a limit`
+    : `etcdserver: the txn response exceeds ${limitText(budgets)}; ${ADVICE}`;
   return etcdError(Code.resourceExhausted, message);
 }
 
@@ -107,16 +117,18 @@ export class LargeReads {
       this.waiting.set(call, again);
       return undefined;
     }
-    let isTooLarge = false;
+    let refusal: EtcdError | undefined;
     return {
       space: call.space,
       account: call.origin,
       allows: (totalBytes, largestBytes) => {
-        isTooLarge = isOverLimit(this.server.options, totalBytes, largestBytes);
+        const { options } = this.server;
+        const isTooLarge = isOverLimit(options, totalBytes, largestBytes);
+        refusal = isTooLarge ? tooLargeError(options, totalBytes) : undefined;
         return !isTooLarge && this.mayHold(call, totalBytes);
       },
       retryOrFail: () => {
-        if (isTooLarge) return call.fail(tooLargeError(this.server.options));
+        if (refusal !== undefined) return call.fail(refusal);
         this.deferred.add(call);
         // Other reads need its place, because it may wait for as long as its client does not read.
         call.release?.();
