@@ -40,6 +40,7 @@ export class SpaceControl {
   /** Undefined from a defragmentation until the next estimate. */
   private denseOverhead: number | undefined = 1;
   private hasWrite = false;
+  private wasLeader = false;
   /** Since the last plan. */
   private writtenBytes = 0;
   private allowanceBytes = Infinity;
@@ -110,6 +111,9 @@ export class SpaceControl {
   check(): void {
     const nowMs = this.nowMs();
     this.measure(nowMs);
+    // The writes of an earlier leader were measured by that leader's quota.
+    if (this.member.isLeader() && !this.wasLeader) this.hasWrite = false;
+    this.wasLeader = this.member.isLeader();
     const facts = this.facts(nowMs);
     const plan = plans.planSpace(facts);
     this.hasWrite &&= plan.isFull;

@@ -5,7 +5,7 @@
 // the alarm: then the cluster is closed already.
 //
 // Only an alarm that a member raised may end by itself. Its log entry has an author, which Go etcd
-// ignores. The database does not store that, so after a restart every alarm that names a member counts.
+// ignores. The database does not store that, so a restart must guess: see `adoptStored`.
 
 import { isEtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
@@ -74,11 +74,12 @@ export class SpaceAlarm {
     });
   }
 
-  /** Treats the alarms that are older than this process as automatic. */
+  /** Treats the stored alarms of this member, and of members that are gone, as automatic. */
   adoptStored(): void {
     const { alarms } = this.member.state;
     for (const { memberId } of alarms.list(AlarmType.nospace))
-      if (memberId !== 0n) alarms.markAutomatic(memberId);
+      if (memberId !== 0n && ['local', 'former'].includes(this.standingOf(memberId)))
+        alarms.markAutomatic(memberId);
     this.disarmFromUs = 0;
   }
 

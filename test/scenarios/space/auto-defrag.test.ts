@@ -108,6 +108,25 @@ test("an operator's alarms stay, whichever member they name and whether it runs"
   }
 });
 
+test("an operator's alarm outlasts the restart of the other members", () => {
+  const cluster = startedCluster(['a', 'b', 'c'], ON);
+  const named = cluster.member('a');
+  const alarm = {
+    action: AlarmAction.activate,
+    memberId: named.running().localId,
+    alarm: AlarmType.nospace,
+  };
+  cluster.leader().write(RequestKind.alarm, encodeAlarmRequest(alarm));
+  for (const name of ['b', 'c']) {
+    cluster.member(name).stop();
+    cluster.renew(name, cluster.member(name).disk).start();
+    named.time.advance(5000);
+  }
+  named.stop();
+  named.time.advance(30_000);
+  assert.equal(cluster.leader().put('k', 'v'), Errors.noSpace);
+});
+
 test('a CORRUPT alarm outlasts the NOSPACE alarm of its member', () => {
   const member = startedMember({ ...ON, quotaBackendBytes: 1e6 });
   while (member.put('k', VALUE) !== Errors.noSpace) member.time.advance(200);

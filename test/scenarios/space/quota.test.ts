@@ -188,6 +188,26 @@ test('a follower with a lower quota neither discards history nor delays writes, 
   }
 });
 
+test('a new leader with a lower quota discards history only at the next write', () => {
+  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { quotaBackendBytes: 1e7 });
+  cluster.start();
+  const old = cluster.follower();
+  const { options } = old.running();
+  old.stop();
+  const member = cluster.add(options.name, { ...options, ...ON }, old.disk);
+  member.start();
+  rewrite(member, 120, 5);
+  cluster
+    .leader()
+    .running()
+    .administration.leadership.choose(member.running().localId, () => undefined);
+  member.time.advance(5000);
+  assert.deepEqual([member.running().isLeader(), compactedOf(member)], [true, -1]);
+  member.put('k', 'v');
+  member.time.advance(1000);
+  assert.ok(compactedOf(member) > 0);
+});
+
 test('an alarm ends with a higher quota or none, and can still be disarmed', () => {
   for (const quotaBackendBytes of [1e7, -1]) {
     const same = restarted(fill(startedMember(QUOTA)), QUOTA);
