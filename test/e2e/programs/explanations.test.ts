@@ -227,6 +227,21 @@ test('etcdctl says what it did, or what to type', async (t) => {
   });
 });
 
+test('a rollback that may fill the quota advises a snapshot', async (t) => {
+  const member = await startServer(t, {
+    flags: ['--auto-reclaim', '--quota-backend-bytes=1000000'],
+  });
+  const etcdctl = etcdctlOn(member.clientUrl);
+  const client = new Client({ endpoints: member.clientUrl });
+  t.after(() => client.close());
+  await client.kv.put('small', 'v');
+  const { revision } = await client.kv.put('large', 'v'.repeat(600_000));
+  for (const key of ['small', 'large']) await client.kv.delete(key);
+  assert.equal((await etcdctl(`rollback small --rev ${revision}`)).stderr, '');
+  const { stderr } = await etcdctl(`rollback large --rev ${revision}`);
+  assert.match(stderr, /^Warning: .*quota.*etcdctl snapshot save/);
+});
+
 test('the server says what to type instead of the mistakes in guides', async (t) => {
   const cwd = temporaryFolder(t, 'mistakes');
   const [client, peer] = [await freePort(), await freePort()];

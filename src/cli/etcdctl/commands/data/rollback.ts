@@ -21,6 +21,8 @@ import { prefixRange } from '../../../keys/key-range.js';
 
 /** With --yes, more changes than this are summarized. */
 const LISTED_MAX = 100;
+/** Records can leave half of each page empty. */
+const PAGE_OVERHEAD = 2;
 
 interface Source {
   readonly revision: number;
@@ -53,6 +55,7 @@ export async function rollback(call: Invocation): Promise<void> {
     `${plan.changes.length} to change, ${skipped.length + plan.expired.length} skipped, ${plan.unchanged} unchanged`,
   );
   if (plan.changes.length === 0) return;
+  if (source.keys === undefined) await warnOfQuota(call, client, plan);
   const objection = leaseObjection(call, plan);
   if (!call.flags.boolean('yes')) {
     if (objection !== undefined) call.say(objection);
@@ -77,6 +80,21 @@ function summaryOf({ changes }: RollbackPlan): string {
   for (const { action } of changes) counts.set(action, (counts.get(action) ?? 0) + 1);
   const parts = [...counts].map(([action, count]) => `${action} ${count} keys`);
   return `${parts.join(', ')} (--list prints each)`;
+}
+
+/** A user without the permission to read the status gets no warning. */
+async function warnOfQuota(call: Invocation, client: Client, plan: RollbackPlan): Promise<void> {
+  const status = await client.rpc.maintenance.status({}, call.limit).catch(() => undefined);
+  if (status === undefined || status.dbSizeQuota <= 0) return;
+  const sizeBytes = plan.changes.reduce(
+    (sum, { keyBytes, target }) => sum + keyBytes.length + (target?.value.length ?? 0),
+    0,
+  );
+  if (status.dbSizeInUse + PAGE_OVERHEAD * sizeBytes < status.dbSizeQuota) return;
+  call.warn(
+    'Warning: this rollback may fill the quota. With --auto-reclaim, its writes then discard the history ' +
+      'that a second or repeated rollback needs; first run "etcdctl snapshot save FILE"',
+  );
 }
 
 function leaseObjection({ flags }: Invocation, { changes }: RollbackPlan): string | undefined {
