@@ -24,6 +24,7 @@ const REST_MS_MIN = 10_000;
 /** Both files and the WAL grow during the copy, and a full disk would stop the member. */
 const DISK_FACTOR = 1.2;
 const DISK_WAL_SEGMENTS = 2;
+const DISK_CHECK_MS = 1000;
 
 export interface DefragmentPorts {
   readonly host: Pick<Host, 'clock' | 'random'>;
@@ -91,6 +92,7 @@ export class Defragmentations {
   private readonly dbPath: string;
   private isRunning = false;
   private waiting: Done[] = [];
+  private hasSpaceUntilMs = 0;
   private pause: { untilMs: number; phase: 'resting' | 'failed' } = {
     untilMs: 0,
     phase: 'resting',
@@ -131,8 +133,14 @@ export class Defragmentations {
     }
   }
 
-  /** Why the disk could not take an automatic run. */
-  diskSpaceError(): string | undefined {
+  /** For an automatic run. A lack of space can fail a write, so only enough space is cached. */
+  hasDiskSpace(nowMs: number): boolean {
+    if (nowMs >= this.hasSpaceUntilMs && this.diskSpaceError() === undefined)
+      this.hasSpaceUntilMs = nowMs + DISK_CHECK_MS;
+    return nowMs < this.hasSpaceUntilMs;
+  }
+
+  private diskSpaceError(): string | undefined {
     const { host, options, state } = this.member;
     const usedBytes = state.backend.sizeInUseBytes() - state.backend.pendingBytes();
     // A copy in progress has taken its space already.

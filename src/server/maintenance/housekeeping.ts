@@ -25,7 +25,6 @@ export class Housekeeping {
   readonly defragmentations: Defragmentations;
   readonly corruption: CorruptionChecks;
   readonly space: SpaceControl;
-  private readonly member: MaintainedMember;
   private readonly compaction: AutoCompaction | undefined;
   private readonly scrub: Scrub;
 
@@ -34,11 +33,10 @@ export class Housekeeping {
     { paths, propose, askPeer, walExtent, renewLog }: HousekeepingPorts,
   ) {
     const { options } = member;
-    this.member = member;
     this.defragmentations = new Defragmentations(member, paths.dbPath);
     this.scrub = new Scrub(member, {
       walExtent,
-      replaceWal: () => renewLog(() => this.proposeNothing()),
+      replaceWal: () => renewLog(() => proposeNothing(member)),
     });
     this.compaction =
       options.retention &&
@@ -61,10 +59,10 @@ export class Housekeeping {
     this.space.pacer?.halt();
     this.scrub.stop();
   }
+}
 
-  /** Listing the alarms is an entry without an effect. If it is lost, the next scrub proposes another. */
-  private proposeNothing(): void {
-    const bytes = encodeAlarmRequest(newAlarmRequest({ action: AlarmAction.get }));
-    this.member.write({ kind: RequestKind.alarm, bytes }, () => undefined);
-  }
+/** Listing the alarms is an entry without an effect. If it is lost, the next scrub proposes another. */
+function proposeNothing(member: MaintainedMember): void {
+  const bytes = encodeAlarmRequest(newAlarmRequest({ action: AlarmAction.get }));
+  member.write({ kind: RequestKind.alarm, bytes }, () => undefined);
 }

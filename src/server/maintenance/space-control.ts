@@ -20,7 +20,6 @@ const { HISTORY_FLOOR_MS, QUOTA_SHARES } = plans;
 const FLOOR_AGE_MS = HISTORY_FLOOR_MS + 1;
 const COMPACTION_PAUSE_MS = 100;
 const RETRY_MS = 1000;
-const DISK_CHECK_MS = 1000;
 
 export interface SpacePorts extends Pick<WritePacerPorts, 'propose'> {
   readonly defragmentations: Defragmentations;
@@ -47,7 +46,6 @@ export class SpaceControl {
   private membersCount = 1;
   private compactFromMs = 0;
   private compactingSinceMs: number | undefined;
-  private disk = { hasSpace: true, untilMs: 0 };
   private retention = { lowestBytes: 0, atMs: -Infinity };
 
   constructor(member: MaintainedMember, ports: SpacePorts) {
@@ -134,10 +132,6 @@ export class SpaceControl {
   private measure(nowMs: number): void {
     const { store, membership } = this.member.state;
     this.compactingSinceMs = store.isCompacting ? (this.compactingSinceMs ?? nowMs) : undefined;
-    if (this.report !== undefined && nowMs >= this.disk.untilMs) {
-      const hasSpace = this.ports.defragmentations.diskSpaceError() === undefined;
-      this.disk = { hasSpace, untilMs: nowMs + DISK_CHECK_MS };
-    }
     const sizes = this.sizes();
     if (sizes.reclaim === undefined) return;
     this.ages.note({ revision: store.currentRevision, ageMs: 0 });
@@ -166,7 +160,7 @@ export class SpaceControl {
         history: history.stepsAfter(store.compactRevision),
         estimate: this.estimate,
         denseOverhead: this.denseOverhead ?? 1,
-        hasDiskSpace: this.disk.hasSpace,
+        hasDiskSpace: this.ports.defragmentations.hasDiskSpace(this.nowMs()),
       },
     };
   }

@@ -169,6 +169,18 @@ test('without disk space for a defragmentation, history goes before a write fail
   assert.ok(sizeOf(member) < 1e6 && keptOf(member) > 25);
 });
 
+test('a write succeeds as soon as the disk has space again', () => {
+  const member = startedMember(ON);
+  const pin = stateOf(member).store.pin(1);
+  rewrite(member, 55, 5);
+  member.disk.freeBytes = () => 1e6;
+  member.time.advance(1500);
+  assert.ok(sizeOf(member) > 1e6 && !member.running().hasRoomFor(VALUE.length));
+  member.disk.freeBytes = () => 1e9;
+  assert.ok(member.running().hasRoomFor(VALUE.length));
+  pin.release();
+});
+
 test('a follower with a lower quota neither discards history nor delays writes, and says why', () => {
   for (const autoReclaim of [false, true]) {
     const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], {
