@@ -72,6 +72,13 @@ const DELIBERATE_OUTAGES: readonly {
     reason: 'Go etcd has no page checksums, and serves a damaged database until it reads the page.',
   },
   {
+    outage: /^\S+ no longer trusts the CA of the clients$/,
+    release: '0.4.0',
+    needsDamage: false,
+    reason:
+      'Removing a CA ends the open connections of its clients. 0.4.0 refuses only their new ones.',
+  },
+  {
     outage: /db is corrupt: page \d+: checksum mismatch.*start this one with --auto-repair/,
     release: '0.4.0',
     needsDamage: true,

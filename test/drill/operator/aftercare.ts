@@ -10,7 +10,14 @@ import { type Action, install, restart, shuffled, start, stop } from './actions.
 import { actionsOf, type Diagnosis, marginOf, runDoctor } from './doctor.js';
 import type { Host } from './host.js';
 import { perform, revive } from './operator.js';
-import { continueFrom, matchPeerUrls, promote, replace, restoreAgain } from './recipes.js';
+import {
+  continueFrom,
+  matchPeerUrls,
+  promote,
+  replace,
+  restoreAgain,
+  startAdded,
+} from './recipes.js';
 import { isReady } from './supervisor.js';
 import type { World } from './world.js';
 
@@ -34,7 +41,7 @@ async function heal(world: World): Promise<Diagnosis> {
     await awaitService(world);
     const unwell = unhealthy(world);
     if (round === 1 && !world.hosts.some(hasExited))
-      world.outages.push(...unwell.map(({ name }) => `${name} does not serve`));
+      world.outages.push(...unwell.map((host) => outageOf(world, host)));
     const diagnosis = await runDoctor(world);
     // Otherwise doctor has examined another cluster, such as one that started without data.
     const isExamined = world.hosts.some((host) => host.isRunning && world.isCurrent(host));
@@ -68,6 +75,13 @@ function isRepairing({ isRunning, run }: Host): boolean {
 
 function isWanted(world: World, host: Host): boolean {
   return world.isCurrent(host) && (world.serving.length === 0 || !!world.memberOf(host));
+}
+
+function outageOf({ hasCertificates, admin }: World, { name, machine, flags }: Host): string {
+  if (!hasCertificates || flags['certs-dir'] === undefined) return `${name} does not serve`;
+  const trusted = `${machine.read('certs/ca.crt')}`.match(/-+BEGIN[^-]+-+[^-]+/g) ?? [];
+  const isTrusted = trusted.some((ca) => `${admin.read('pki/clients/root/ca.crt')}`.includes(ca));
+  return isTrusted ? `${name} does not serve` : `${name} no longer trusts the CA of the clients`;
 }
 
 function unhealthy(world: World): Host[] {
@@ -110,6 +124,7 @@ async function nextActions(world: World, diagnosis: Diagnosis): Promise<Action[]
     ...finishProcedure(world),
     ...finishRotation(world, diagnosis),
     ...finishMoveToTls(world, diagnosis),
+    ...finishAddition(world, diagnosis),
   ];
   if (unfinished.length > 0) return unfinished;
   const hasQuorum = world.serving.length > 0;
@@ -172,6 +187,15 @@ function finishRotation(world: World, { problems }: Diagnosis): Action[] {
         `${machine.read(`certs/${file}`)}` !== `${world.admin.read(`pki/members/${name}/${file}`)}`,
     );
   return world.roster.filter(isStale).map((host) => install(host));
+}
+
+/** Doctor's advice if it cannot see that a member has never started. */
+function finishAddition(world: World, { problems }: Diagnosis): Action[] {
+  if (!problems.some(({ fix }) => fix?.includes('that "member add" printed'))) return [];
+  return world.roster
+    .filter((host) => host.printedCluster !== undefined && !world.isCurrent(host))
+    .filter((host) => !host.isEnabled && !host.isOff && host.flags.name === undefined)
+    .map((host) => startAdded(world, host));
 }
 
 /** Doctor's advice for a member that was left without certificates. */

@@ -70,7 +70,7 @@ function parseCommand(world: World, line: string): Action[] {
   if (program === 'ionice') return [];
   if (command === 'systemctl start etcd') return [start(host, { isBackground: true })];
   if (command === 'systemctl stop etcd') return [stop(host)];
-  if (command.startsWith('cp NEW_')) return [install(host)];
+  if (/^cp (NEW_|CURRENT_FILE)/.test(command)) return [install(host)];
   if (program === 'mv') return [moveAside(host)];
   if (command.startsWith('cp -a DATA_DIR')) return [{ kind: 'copy-aside', host }];
   if (program === 'rm')

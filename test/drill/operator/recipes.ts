@@ -56,13 +56,6 @@ export function add(world: World, host: Host, isLearner: boolean): Action[] {
   const onSuccess = (stdout: string): void => {
     host.printedCluster = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(stdout)?.[1];
   };
-  const edit = (): Flags => ({
-    ...USUAL_FLAGS,
-    ...backupFlag(world, host),
-    'initial-cluster':
-      host.printedCluster ?? world.initialCluster([...new Set([...world.roster, host])]),
-    'initial-cluster-state': 'existing',
-  });
   host.printedCluster = undefined;
   const flags = argumentsOf({
     'peer-urls': world.peerUrlOf(host),
@@ -71,9 +64,20 @@ export function add(world: World, host: Host, isLearner: boolean): Action[] {
   return [
     sleep(host, 5),
     etcdctl(host, ['member', 'add', host.name, ...flags], { onSuccess }),
-    start(host, { edit }),
+    startAdded(world, host),
     ...(isLearner ? [promote(world, host)] : []),
   ];
+}
+
+export function startAdded(world: World, host: Host): Action {
+  const edit = (): Flags => ({
+    ...USUAL_FLAGS,
+    ...backupFlag(world, host),
+    'initial-cluster':
+      host.printedCluster ?? world.initialCluster([...new Set([...world.roster, host])]),
+    'initial-cluster-state': 'existing',
+  });
+  return start(host, { edit });
 }
 
 export function promote(world: World, host: Host): Action {

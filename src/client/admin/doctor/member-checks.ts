@@ -50,10 +50,13 @@ function margin(members: readonly MemberFacts[], hasLeader: boolean): Observatio
     };
   }
   if (!hasLeader && spare < 0) {
+    // With authentication, the member list needs a quorum.
+    const mayBeNew = voters.some(({ isUp, peerUrls }) => !isUp && !peerUrls?.length);
+    const added = '. One that has never started needs the flags that "member add" printed instead';
     return {
       severity: 'critical',
       message: `No quorum: ${count}.`,
-      fix: 'Start or reconnect the missing members with their data, which loses nothing:',
+      fix: `Start or reconnect the missing members with their data, which loses nothing${mayBeNew ? added : ''}:`,
       commands: starts,
     };
   }
