@@ -130,8 +130,7 @@ test('under a memory limit, a transaction is refused well within it', () => {
   for (const [totalMib, largestMib, isAllowed] of [
     [65, 1, true],
     [140, 139, true],
-    [160, 160, true],
-    [161, 161, false],
+    [141, 141, false],
     [128, 100, true],
     [129, 100, false],
     [66, 1, false],

@@ -1,7 +1,7 @@
 // Bounds the responses that are being built. Above all, the operations of a transaction can read the
 // same records thousands of times.
 //
-// - No Txn response exceeds `txnBytesMax` plus its largest operation, and none the memory limit.
+// - No Txn response exceeds `txnBytesMax` plus its largest operation, or comes near the memory limit.
 // - Reads run side by side, and a response counts as unread only once it is complete. So those in
 //   progress share an eighth of that budget, and only one at a time may exceed it or RANGE_HEAD_BYTES.
 //   The others discard their work, once, and start again one after the other as the budget allows.
@@ -21,8 +21,8 @@ const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
 /** A writing Txn may return this much even if its client has not read earlier responses. */
 const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
 
-/** What a member needs beside a response that it holds whole. */
-const RESERVED_BYTES = 96 * 1_048_576;
+/** The measured peak RSS of a member beyond a response that it holds whole. */
+const RESERVED_BYTES = 116 * 1_048_576;
 
 /** Any read may hold this much. It is also a tenant's head: full collections delay other tenants. */
 const SMALL_READ_BYTES = 262_144;

@@ -225,7 +225,7 @@ function unrevoking(members: readonly MemberFacts[]): Observation[] {
   const finding = {
     severity: 'info',
     message: `No certificate revocation list is in force on ${places.join(', or on ')}.`,
-    fix: 'If you have revoked a certificate, copy the CRLs into --certs-dir, or restart with --client-crl-file and --peer-crl-file.',
+    fix: 'If you have revoked a certificate, copy the CRLs into --certs-dir, or restart with --client-crl-file and --peer-crl-file. This check counts only the CRLs of CAs in the CA file.',
   } as const;
   return [
     ...(lacking.length > 0 ? [finding] : []),
