@@ -158,43 +158,27 @@ function currentCount(members: readonly MemberFacts[], flag: string): number {
   return Math.max(0, ...current.map(({ count }) => count));
 }
 
-/** Only advice, because a CA also issues new CRLs with the same entries. */
-function olderCrl(
-  member: MemberFacts,
-  members: readonly MemberFacts[],
-  flag: string,
-): Observation[] {
-  const seconds = gauge(member, CRL_TIME, flag);
-  const newer = members.filter(
-    (one) =>
-      seconds &&
-      !gauge(one, 'trust_file_error', flag) &&
-      (gauge(one, CRL_TIME, flag) ?? 0) > seconds,
-  );
-  if (newer.length === 0) return [];
-  return [
-    {
-      severity: 'info',
-      member: member.id,
-      message: `${labelOf(member)} has an older certificate revocation list than ${namesOf(newer)}, with as many entries.`,
-      fix: `If you have revoked a certificate since, replace the CRL in its --certs-dir, or the file that --${flag} names.`,
-    },
-  ];
-}
-
 function trustFiles(member: MemberFacts, members: readonly MemberFacts[]): Observation[] {
   return TRUST_FILES.flatMap(([flag, file]): Observation[] => {
     const current = currentCount(members, flag);
     const count = gauge(member, 'revoked_certificates', flag) ?? current;
     const hasError = gauge(member, 'trust_file_error', flag) === 1;
-    if (!hasError && count === current) return olderCrl(member, members, flag);
+    const timeOf = (one: MemberFacts): number => gauge(one, CRL_TIME, flag) || Number.NaN;
+    const isWrong = hasError || count !== current;
+    const isOlder = members.some(
+      (one) => !gauge(one, 'trust_file_error', flag) && timeOf(one) > timeOf(member),
+    );
+    if (!isWrong && !isOlder) return [];
     const problem = hasError
       ? `has a wrong or unusable certificate ${file.endsWith('.crl') ? 'revocation list' : 'authority file'}; its log has the reason`
-      : `knows ${count} revoked certificates, but another member knows ${current}`;
+      : isWrong
+        ? `knows ${count} revoked certificates, but another member knows ${current}`
+        : 'has an older certificate revocation list than another member';
     const restart = count === 0 && !hasError ? ' If it has neither flag, restart it with one' : '';
     return [
       {
-        severity: 'warning',
+        // A CA also issues new CRLs with the same entries.
+        severity: isWrong ? 'warning' : 'info',
         member: member.id,
         message: `${labelOf(member)} ${problem}.`,
         fix: `Replace ${file} in its --certs-dir, or the file that --${flag} names, with the current one${restart && `.${restart}`}:`,
@@ -225,7 +209,7 @@ function unrevoking(members: readonly MemberFacts[]): Observation[] {
   const finding = {
     severity: 'info',
     message: `No certificate revocation list is in force on ${places.join(', or on ')}.`,
-    fix: 'If you have revoked a certificate, copy the CRLs into --certs-dir, or restart with --client-crl-file and --peer-crl-file. This check counts only the CRLs of CAs in the CA file.',
+    fix: 'If you have revoked a certificate, copy the CRLs into --certs-dir, or restart with --client-crl-file and --peer-crl-file. This check sees only CAs in the CA file.',
   } as const;
   return [
     ...(lacking.length > 0 ? [finding] : []),
