@@ -1,5 +1,5 @@
 // Defragmentation as operators ask for it: at any time, by as many as like, or at the start if it
-// is worth it (`--bootstrap-defrag-threshold-megabytes`).
+// is worth it (`--bootstrap-defrag-threshold-megabytes`). It also paces the runs of the space plan.
 //
 // One runs at a time. Who asks meanwhile gets the next one, together with all others that have
 // asked by then: pages that were freed before a request are given back by its answer. Source: etcd
