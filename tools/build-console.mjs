@@ -40,6 +40,16 @@ export function consoleSources(root) {
   });
 }
 
+/** The console's Content-Security-Policy forbids WebAssembly, so `crc32c` always falls back there. */
+const WITHOUT_WEBASSEMBLY = {
+  name: 'without-webassembly',
+  setup({ onLoad }) {
+    onLoad({ filter: /base.crc32c-fold\.ts$/ }, () => ({
+      contents: 'export const createFold = () => undefined, REMAINDER_BYTES = 0;',
+    }));
+  },
+};
+
 export async function buildConsole(root, build, isAnew) {
   const from = join(root, 'src', 'console');
   const to = join(root, 'dist', 'bin', 'console');
@@ -64,7 +74,7 @@ export async function buildConsole(root, build, isAnew) {
     jsxImportSource: 'preact',
     target: ['chrome111', 'firefox115', 'safari16.4'],
     inject: [join(root, 'tools', 'web-buffer.mjs')],
-    plugins: [WEB_MESSAGES, WITHOUT_UNUSED_CLASSES],
+    plugins: [WEB_MESSAGES, WITHOUT_UNUSED_CLASSES, WITHOUT_WEBASSEMBLY],
     minify: true,
     legalComments: 'none',
     logLevel: 'error',
