@@ -114,8 +114,8 @@ export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
         propose(server, call, RequestKind.authUserChangePassword, whole);
       };
       const { password, hashedPassword } = request;
-      // Who has hashed it himself may say so.
-      if (password === '' && hashedPassword !== '') go(hashedPassword);
+      // As in Go etcd, a client may send its own hash, and an empty hash matches no password.
+      if (password === '') go(hashedPassword);
       else hashFor(server, call, { authentication, password }, go);
     },
   };

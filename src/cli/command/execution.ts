@@ -9,7 +9,7 @@ import { commandOf, findCommand, flagsOf } from './command-line.js';
 import type { AnyRow, CommandRow } from './command-row.js';
 import { ExitCode, type Failure } from './failure.js';
 import type { FlagRow } from './flag-row.js';
-import { FlagValues, parseFlags } from './flag-set.js';
+import { FlagValues, type ParsedFlags, parseFlags } from './flag-set.js';
 import { quote } from './go-text.js';
 import { helpText, usageText } from './help-text.js';
 import { Output, type Outputs } from './output.js';
@@ -85,8 +85,9 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   }
   const { path } = found;
   const rows = flagsOf(path);
-  const parsed = parseFlags(rows, found.args, path.at(-1)?.takesNegativeNumbers);
-  if (typeof parsed === 'string') return refuse(outputs, parsed, `${usageText(path)}\n`);
+  const typed = parseFlags(rows, found.args, path.at(-1)?.takesNegativeNumbers);
+  if (typeof typed === 'string') return refuse(outputs, typed, `${usageText(path)}\n`);
+  const parsed = withDataDirOperand(commandOf(path), typed);
   const { load } = commandOf(path);
   if (parsed.wantsHelp || load === undefined) {
     outputs.out.write(helpText(path));
@@ -118,6 +119,15 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   } finally {
     program.close(call);
   }
+}
+
+/** A command that requires --data-dir, and has no operands of its own, takes the directory as one. */
+function withDataDirOperand({ flags, operands }: AnyRow, parsed: ParsedFlags): ParsedFlags {
+  const isRequired = flags?.some((row) => row.name === 'data-dir' && row.isRequired);
+  const isMissing = isRequired && !parsed.given.has('data-dir');
+  if (!isMissing || operands !== undefined || parsed.operands.length !== 1) return parsed;
+  const given = new Map([...parsed.given, ['data-dir', parsed.operands[0]]]);
+  return { ...parsed, operands: [], given };
 }
 
 function refuse({ errors }: Outputs, complaint: string, more: string): number {

@@ -35,3 +35,9 @@ export function onlyOperand(
   if (operands.length !== 1) throw badArguments(message);
   return operands[0];
 }
+
+/** Go etcd's error, which names only a format that exists, and the formats of this command. */
+export function unsupportedFormat(format: string | undefined, valid: readonly string[]): Failure {
+  const error = format ? `${format} not supported as output format` : 'unsupported output format';
+  return new Failure(ExitCode.badFeature, `${error}\nHint: -w takes one of: ${valid.join(', ')}`);
+}

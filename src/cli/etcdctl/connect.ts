@@ -1,6 +1,6 @@
 // From the global flags to a client: endpoints, TLS, and who is asking.
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { rethrow } from '../../base/assert.js';
 import { encryptedKeyError } from '../../base/pem.js';
 import { createNodeHost } from '../../host/node/node-host.js';
@@ -21,6 +21,8 @@ import { proxyTunnels } from './proxy-tunnels.js';
 const SEND_BYTES_MAX = 2_097_152;
 /** A command that connects to several members prompts once. */
 const TYPED_PASSWORDS = new WeakMap<CommandContext, Promise<string>>();
+/** A pipe, as in `--cacert <(…)`, can be read only once. */
+const PIPED_FILES = new Map<string, string>();
 
 export async function createClient(
   call: CommandContext,
@@ -123,7 +125,9 @@ function readPair(certPath = '', keyPath = ''): { certificatePem: string; keyPem
 
 function readPem(path = ''): string {
   try {
-    return readFileSync(path, 'utf8');
+    const text = PIPED_FILES.get(path) ?? readFileSync(path, 'utf8');
+    if (!PIPED_FILES.has(path) && !statSync(path).isFile()) PIPED_FILES.set(path, text);
+    return text;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw badArguments(`open ${path}: ${systemWords(code, message)}`);

@@ -4,14 +4,14 @@ import type { CommandContext } from './command-context.js';
 
 /** An input that ends counts as an empty password. */
 export async function askPassword(call: CommandContext, prompt: string): Promise<string> {
-  const { out, surroundings } = call;
-  out.write(prompt);
-  out.flush();
+  const { errors, surroundings } = call;
+  errors.write(prompt);
+  errors.flush();
   const { stdin } = process;
   const isTerminal = stdin.isTTY === true;
   if (!isTerminal) {
     const line = await surroundings.input.password();
-    call.say('');
+    call.warn('');
     return line.replace(/\r$/, '');
   }
   stdin.setRawMode(true);
@@ -19,7 +19,7 @@ export async function askPassword(call: CommandContext, prompt: string): Promise
     return await typedLine(surroundings.input);
   } finally {
     stdin.setRawMode(false);
-    call.say('');
+    call.warn('');
   }
 }
 

@@ -16,6 +16,7 @@ import { rejectionText } from '../../storage/archive/names.js';
 import { printTable } from '../command/box-table.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { goalOf, withArchive } from './backup-source.js';
+import { requireFormat } from '../keys/key-text.js';
 import type { Call } from './call.js';
 import { newHost } from './database-file.js';
 import { restoreFrom } from './snapshot-restore.js';
@@ -34,9 +35,7 @@ const COLUMNS = [
 
 export async function list(call: Call): Promise<void> {
   const format = call.flags.text('write-out');
-  if (!['simple', 'table', 'json'].includes(format)) {
-    throw new Failure(ExitCode.badFeature, `${format} not supported as output format`);
-  }
+  requireFormat(call.flags, ['simple', 'table', 'json']);
   const all = await withArchive(call, call.operands[0], async (archive, histories) => {
     for (const message of histories.flatMap(({ missing }) => missing)) archive.warn(message);
     for (const base of histories.flatMap(({ timeline }) => timeline.bases))

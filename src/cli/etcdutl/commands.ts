@@ -105,9 +105,17 @@ export const COMPLETE: CommandRow<Call> = {
   load: async () => (await import('./information.js')).complete,
 };
 
+/** The commands of etcdctl that etcdutl lacks. A test compares the list with etcdctl's tree. */
+const ETCDCTL_COMMANDS =
+  'put del txn compaction alarm endpoint move-leader watch lease member make-mirror lock elect auth ' +
+  'user role downgrade doctor top history rollback export import unlock copy-v2 tenant incr topic';
+
 export const ROOT: CommandRow<Call> = {
   name: 'etcdutl',
   summary: 'An administrative command line tool for etcd3.',
+  hints: new Map(
+    ETCDCTL_COMMANDS.split(' ').map((name) => [name, `It needs a server. Use "etcdctl ${name}".`]),
+  ),
   sharedFlags: [
     LOCK_TIMEOUT,
     flag('write-out', 'string', 'set the output format (fields, json, protobuf, simple, table)', {

@@ -1,7 +1,7 @@
 // Answers of etcdutl: one record each, in every format that etcd has for it.
 
 import { printTable } from '../command/box-table.js';
-import { ExitCode, Failure } from '../command/failure.js';
+import { unsupportedFormat } from '../command/failure.js';
 import type { Output } from '../command/output.js';
 import type { Call } from './call.js';
 
@@ -32,9 +32,6 @@ const FORMATS: Readonly<Record<string, (out: Output, facts: readonly Fact[]) => 
   json: (out, facts) => {
     out.line(JSON.stringify(Object.fromEntries(facts.map(({ key, value }) => [key, value]))));
   },
-  protobuf: () => {
-    throw new Failure(ExitCode.badFeature, 'protobuf not supported as output format');
-  },
 };
 
 /** Asked for before the work: a format that nobody knows ends it there. */
@@ -42,7 +39,7 @@ export function printerOf({ flags, out }: Call): PrintRecord {
   const format = flags.text('write-out');
   const print = Object.hasOwn(FORMATS, format) ? FORMATS[format] : undefined;
   if (print === undefined) {
-    throw new Failure(ExitCode.badFeature, 'unsupported output format');
+    throw unsupportedFormat(format === 'protobuf' ? format : undefined, Object.keys(FORMATS));
   }
   return (facts) => print(out, facts);
 }

@@ -1,6 +1,6 @@
 // The output formats of `--write-out`. Each is loaded when a command uses it.
 
-import { ExitCode, Failure } from '../command/failure.js';
+import { unsupportedFormat } from '../command/failure.js';
 import type { Printer, ResultKind } from './results.js';
 
 const FORMATS: Readonly<Record<string, () => Promise<Printer>>> = {
@@ -17,11 +17,10 @@ export async function loadPrinter(
   format: string,
   prints: ResultKind | undefined,
 ): Promise<Printer> {
-  if (!Object.hasOwn(FORMATS, format))
-    throw new Failure(ExitCode.badFeature, 'unsupported output format');
-  const printer = await FORMATS[format]();
-  if (prints !== undefined && printer[prints] === undefined) {
-    throw new Failure(ExitCode.badFeature, `${format} not supported as output format`);
-  }
-  return printer;
+  const printer = Object.hasOwn(FORMATS, format) ? await FORMATS[format]() : undefined;
+  const canPrint = (one: Printer): boolean => prints === undefined || one[prints] !== undefined;
+  if (printer !== undefined && canPrint(printer)) return printer;
+  const valid: string[] = [];
+  for (const [name, load] of Object.entries(FORMATS)) if (canPrint(await load())) valid.push(name);
+  throw unsupportedFormat(printer && format, valid);
 }

@@ -15,6 +15,7 @@ import { printTable } from '../../command/box-table.js';
 import type { CallParts } from '../../command/execution.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 import type { Outputs } from '../../command/output.js';
+import { requireFormat } from '../../keys/key-text.js';
 import { CA_FILES, type CaFile, hostsOf, subjectOf } from './authority.js';
 import { crlWarning, isCrlDamaged, isRevokedIn } from './crl-files.js';
 import { type Holder, holdersIn, namesIn, readCertificates, readText, rootOf } from './files.js';
@@ -35,8 +36,7 @@ const ROLES = ['server', 'peer', 'client'] as const;
 
 export async function list({ flags, out, errors }: CallParts & Outputs): Promise<void> {
   const format = flags.text('write-out');
-  if (!['simple', 'table', 'json'].includes(format))
-    throw new Failure(ExitCode.badFeature, `${format} not supported as output format`);
+  requireFormat(flags, ['simple', 'table', 'json']);
   const root = rootOf(flags);
   const rows = rowsIn(root).map((row) => {
     const isDue = row.status === 'ok' && (row.daysLeft ?? 0) < flags.integer('min-days');

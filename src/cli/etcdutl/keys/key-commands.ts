@@ -78,7 +78,9 @@ export async function du(given: Call): Promise<void> {
 }
 
 function fileCallOf(call: Call): FileCall {
-  if (!call.operands[0])
+  const source = call.flags.isGiven('data-dir') ? [call.flags.text('data-dir')] : [];
+  const operands = [...source, ...call.operands];
+  if (!operands[0])
     throw badArguments(
       `${call.command.name} needs a snapshot or a data directory as its first argument`,
     );
@@ -86,7 +88,7 @@ function fileCallOf(call: Call): FileCall {
     call.errors.line(line);
     call.errors.flush();
   };
-  return { ...call, warn, keys: argumentBytes(call.operands).slice(1) };
+  return { ...call, operands, warn, keys: argumentBytes(call.operands).slice(1 - source.length) };
 }
 
 /** Node.js queues without a limit what a pipe does not accept. */

@@ -2,16 +2,24 @@
 
 import { newUserAddOptions } from '../../../../wire/gen/authpb.js';
 import { badArguments, onlyOperand } from '../../../command/failure.js';
-import { type Invocation, UNLIMITED } from '../../invocation.js';
+import type { Invocation } from '../../invocation.js';
 import { askPassword } from '../../password.js';
 
 export async function add(call: Invocation): Promise<void> {
   const operand = nameOf(call, 'add');
   const { name, password } = await newUserOf(call, operand);
   const options = newUserAddOptions({ noPassword: call.flags.boolean('no-password') });
+  if (password === '' && !options.noPassword && name !== '') checkEmptyPassword(call, operand);
   const { auth } = (await call.connect('userAdd')).rpc;
-  const response = await auth.userAdd({ name, password, options }, UNLIMITED);
+  const response = await auth.userAdd({ name, password, options }, call.limit);
   call.print('userAdd', { user: name, response });
+}
+
+/** An unset variable gives an empty password. Go etcd accepts one that is typed, and its tests do that. */
+function checkEmptyPassword(call: Invocation, operand: string): void {
+  const fix = 'for a user that logs in with a certificate, use --no-password';
+  if (operand.includes(':') || !process.stdin.isTTY) throw badArguments(`empty password; ${fix}`);
+  call.warn(`Warning: anyone can log in with an empty password; ${fix}`);
 }
 
 async function newUserOf(
@@ -49,7 +57,7 @@ export async function newPassword(call: Invocation, name: string): Promise<strin
 export async function remove(call: Invocation): Promise<void> {
   const name = nameOf(call, 'delete');
   const client = await call.connect('userDelete');
-  const response = await client.rpc.auth.userDelete({ name }, UNLIMITED);
+  const response = await client.rpc.auth.userDelete({ name }, call.limit);
   call.print('userDelete', { user: name, response });
 }
 
@@ -57,7 +65,7 @@ export async function get(call: Invocation): Promise<void> {
   const name = nameOf(call, 'get');
   const isDetailed = call.flags.boolean('detail');
   const { auth } = (await call.connect(isDetailed ? 'roleGet' : 'userGet')).rpc;
-  const response = await auth.userGet({ name }, UNLIMITED);
+  const response = await auth.userGet({ name }, call.limit);
   if (!isDetailed) {
     call.print('userGet', { user: name, response });
     return;
@@ -65,21 +73,22 @@ export async function get(call: Invocation): Promise<void> {
   call.say(`User: ${name}`);
   for (const role of response.roles) {
     call.say('');
-    call.print('roleGet', { role, response: await auth.roleGet({ role }, UNLIMITED) });
+    call.print('roleGet', { role, response: await auth.roleGet({ role }, call.limit) });
   }
 }
 
 export async function list(call: Invocation): Promise<void> {
   if (call.operands.length > 0) throw badArguments('user list command requires no arguments');
   const client = await call.connect('userList');
-  call.print('userList', { response: await client.rpc.auth.userList({}, UNLIMITED) });
+  call.print('userList', { response: await client.rpc.auth.userList({}, call.limit) });
 }
 
 export async function changePassword(call: Invocation): Promise<void> {
   const name = nameOf(call, 'passwd');
   const password = await newPassword(call, name);
+  if (password === '') throw badArguments('empty password');
   const client = await call.connect('userPassword');
-  const response = await client.rpc.auth.userChangePassword({ name, password }, UNLIMITED);
+  const response = await client.rpc.auth.userChangePassword({ name, password }, call.limit);
   call.print('userPassword', { response });
 }
 
@@ -89,7 +98,7 @@ export async function grantRole(call: Invocation): Promise<void> {
     'user grant command requires user name and role name as its argument',
   );
   const client = await call.connect('userGrant');
-  const response = await client.rpc.auth.userGrantRole({ user, role }, UNLIMITED);
+  const response = await client.rpc.auth.userGrantRole({ user, role }, call.limit);
   call.print('userGrant', { user, role, response });
 }
 
@@ -99,7 +108,7 @@ export async function revokeRole(call: Invocation): Promise<void> {
     'user revoke-role requires user name and role name as its argument',
   );
   const client = await call.connect('userRevoke');
-  const response = await client.rpc.auth.userRevokeRole({ name: user, role }, UNLIMITED);
+  const response = await client.rpc.auth.userRevokeRole({ name: user, role }, call.limit);
   call.print('userRevoke', { user, role, response });
 }
 

@@ -37,8 +37,9 @@ async function campaign(
   { name, proposal }: { readonly name: string; readonly proposal: string },
 ): Promise<void> {
   const asked = untilSignal();
+  const waiting = { ...UNLIMITED, signal: asked };
   const { session, leadership } = await requeue(asked, async () => {
-    const session = await client.openSession({ ...UNLIMITED, signal: asked });
+    const session = await client.openSession(waiting);
     try {
       const leadership = await client.election(name).campaign(session, proposal, { signal: asked });
       return { session, leadership };
@@ -48,7 +49,7 @@ async function campaign(
     }
   });
   try {
-    const response = await client.rpc.kv.range({ key: leadership.key }, UNLIMITED);
+    const response = await client.rpc.kv.range({ key: leadership.key }, waiting);
     call.print('get', { response, valuesOnly: false });
     await aborted(asked, leadership.signal);
     if (!asked.aborted) throw new Failure(ExitCode.error, 'elect: session expired');

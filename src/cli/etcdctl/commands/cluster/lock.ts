@@ -23,13 +23,17 @@ export async function lock(call: Invocation): Promise<void> {
   const client = await call.connect('get');
   const asked = untilSignal();
   const ttl = call.flags.integer('ttl');
-  const options = { ...UNLIMITED, signal: asked, ttlSeconds: ttl > 0 ? ttl : TTL_SECONDS };
+  const waiting = { ...UNLIMITED, signal: asked };
+  const options = { ...waiting, ttlSeconds: ttl > 0 ? ttl : TTL_SECONDS };
   const held = await requeue(asked, () => client.lock(name, options));
   if (program.length > 0) {
     await runUnder(call, held, program);
     return;
   }
-  const response = await client.rpc.kv.range({ key: held.key }, UNLIMITED);
+  const response = await client.rpc.kv.range({ key: held.key }, waiting).catch(async (error) => {
+    await held.unlock({ timeoutMs: CLIENT_CLEANUP_WAIT_MS }).catch(() => undefined);
+    throw error;
+  });
   if (response.kvs.length === 0) throw new Failure(ExitCode.error, 'lock lost on init');
   call.print('get', { response, valuesOnly: false });
   await aborted(asked, held.signal);

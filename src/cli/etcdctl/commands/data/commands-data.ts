@@ -217,4 +217,8 @@ export const COMMAND_HINTS: ReadonlyMap<string, string> = new Map([
   ['list', 'Use "etcdctl ls PREFIX".'],
   ['status', 'Use "etcdctl endpoint status".'],
   ['health', 'Use "etcdctl endpoint health".'],
+  ['hashkv', 'Use "etcdctl endpoint hashkv", or "etcdutl hashkv FILE" for a file.'],
+  ...['certs', 'salvage', 'accept-damage'].map(
+    (name) => [name, `It works on files. Use "etcdutl ${name}".`] as const,
+  ),
 ]);

@@ -5,8 +5,10 @@ import { badArguments, ExitCode, Failure, onlyOperand } from '../../../command/f
 import { secondsText } from '../../../command/flag-set.js';
 import { explain } from '../../explain.js';
 import { parseInteger } from '../../../command/go-text.js';
-import { type Invocation, UNLIMITED } from '../../invocation.js';
+import type { Invocation } from '../../invocation.js';
 import { leaseId } from '../../../printers/printer-simple.js';
+
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export async function grant(call: Invocation): Promise<void> {
   const operand = onlyOperand(call, 'lease grant command needs TTL argument');
@@ -35,7 +37,7 @@ export async function timeToLive(call: Invocation): Promise<void> {
   const withKeys = call.flags.boolean('keys');
   const client = await call.connect('leaseTimeToLive');
   const response = await called('', ExitCode.badConnection, () =>
-    client.rpc.lease.leaseTimeToLive({ id, keys: withKeys }, UNLIMITED),
+    client.rpc.lease.leaseTimeToLive({ id, keys: withKeys }, call.limit),
   );
   call.print('leaseTimeToLive', { response, withKeys });
 }
@@ -43,7 +45,7 @@ export async function timeToLive(call: Invocation): Promise<void> {
 export async function list(call: Invocation): Promise<void> {
   const client = await call.connect('leaseList');
   const response = await called('', ExitCode.badConnection, () =>
-    client.rpc.lease.leaseLeases({}, UNLIMITED),
+    client.rpc.lease.leaseLeases({}, call.limit),
   );
   call.print('leaseList', { response });
 }
@@ -54,11 +56,15 @@ export async function keepAlive(call: Invocation): Promise<void> {
   const client = await call.connect('leaseKeepAlive');
   const isOnce = call.flags.boolean('once');
   await called('', ExitCode.badConnection, async () => {
+    const responses = client.keepAliveResponses(id);
+    const timeoutMs = Math.min(call.limit.timeoutMs, TIMER_MS_MAX);
+    if (isOnce) setTimeout(() => void responses.return?.(), timeoutMs).unref();
     try {
-      for await (const response of client.keepAliveResponses(id)) {
+      for await (const response of responses) {
         call.print('leaseKeepAlive', { response });
         if (isOnce) return;
       }
+      if (isOnce) throw new Failure(ExitCode.badConnection, 'context deadline exceeded');
     } catch (error) {
       if (isOnce || !(error instanceof EtcdError) || error.reason !== 'leaseNotFound') throw error;
     }

@@ -13,7 +13,7 @@ import { FlagValues, parseFlags } from '../../../command/flag-set.js';
 import { rangeRequestOf } from '../../../keys/range-request.js';
 import { quote } from '../../../command/go-text.js';
 import { usageText } from '../../../command/help-text.js';
-import { type Invocation, UNLIMITED } from '../../invocation.js';
+import type { Invocation } from '../../invocation.js';
 import { warnOfSurplus } from '../../../keys/surplus.js';
 import { putRequestOf } from './put.js';
 import { wordsOf } from '../words.js';
@@ -37,7 +37,7 @@ export async function txn(call: Invocation): Promise<void> {
   const compare = await section(call, 'compares:', async (line) => parseComparison(line));
   const success = await section(call, 'success requests (get, put, del):', operation(call));
   const failure = await section(call, 'failure requests (get, put, del):', operation(call));
-  const response = await client.rpc.kv.txn({ compare, success, failure }, UNLIMITED);
+  const response = await client.rpc.kv.txn({ compare, success, failure }, call.limit);
   call.print('txn', { response });
 }
 

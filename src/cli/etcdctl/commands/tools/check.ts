@@ -93,7 +93,7 @@ function loadOf(call: Invocation): Load {
 async function emptyPrefix(call: Invocation, client: Client, mark: string): Promise<string> {
   const text = call.flags.text('prefix');
   const prefix = bytesOf(text);
-  const { kvs } = await client.rpc.kv.range({ ...prefixRange(prefix), limit: 1 }, UNLIMITED);
+  const { kvs } = await client.rpc.kv.range({ ...prefixRange(prefix), limit: 1 }, call.limit);
   if (kvs.length === 0) return prefix;
   const remedy = `Delete with ${mark}etcdctl del --prefix ${text}${mark} first`;
   throw new Failure(ExitCode.invalidInput, `prefix ${quote(text)} has keys. ${remedy}`);

@@ -4,10 +4,12 @@
 // synced, and only then renamed. Without --command-timeout it may take as long as it takes, and the
 // next save under the same name may begin meanwhile. That one then has the temporary name for
 // itself, and the slower one gives up: in one file they would write over each other.
+// A pipe or a device gets the bytes as they arrive, and the exit code says whether they are complete.
 
 import { createHash } from 'node:crypto';
-import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
+import { constants, type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import type { Logger } from '../../../../base/log.js';
 import type { Client } from '../../../../client/client.js';
 import { EtcdError } from '../../../../client/client.js';
 import { syncDirectoryNow } from '../../../../host/node/directory-sync.js';
@@ -19,53 +21,90 @@ import { durationText, sizeText } from '../../../../base/quantities.js';
 import { systemWords } from '../../../command/go-text.js';
 import { Progress } from '../../../command/progress.js';
 import { type Invocation, UNLIMITED } from '../../invocation.js';
+import { chooseSource } from './snapshot-source.js';
+import { targetOf } from './snapshot-target.js';
 
 const CHECKSUM_BYTES = 32;
 /** The database ends at a page; what is left behind whole sectors is the checksum. */
 const SECTOR_BYTES = 512;
 const PRIVATE_FILE = 0o600;
 
+type Write = (bytes: Uint8Array) => Promise<void>;
+/** Returns the storage version. */
+type Fetch = (write: Write) => Promise<string>;
+
 export async function save(call: Invocation): Promise<void> {
-  const path = onlyOperand(call, 'snapshot save expects one argument <filename>');
-  const client = await call.connect(undefined);
-  const endpoints = await call.endpoints();
-  if (endpoints.length !== 1) {
-    const words = `not multiple [${endpoints.join(' ')}]`;
-    throw interrupted(`snapshot must be requested to one selected node, ${words}`);
-  }
-  const partPath = `${path}.part`;
-  const file = await create(partPath).catch((error: NodeJS.ErrnoException) => {
-    throw interrupted(`could not open ${partPath} (open ${partPath}: ${reasonOf(error)})`);
-  });
+  const operand = onlyOperand(call, 'snapshot save expects one argument <filename>');
+  const target = await targetOf(operand);
+  const { client, endpoint } = await chooseSource(call);
   const log = zapLogger(
     'info',
     () => nodeClock.wallUs(),
     (line) => call.warn(line.trimEnd()),
   );
-  const startedMs = performance.now();
-  let version: string;
-  try {
-    log.info('created temporary db file', { path: partPath });
-    log.info('fetching snapshot', { endpoint: endpoints[0] });
-    const fetched = await fetchInto(file, client, limitOf(call));
-    version = fetched.version;
+  const fetch: Fetch = async (write) => {
+    const startedMs = performance.now();
+    log.info('fetching snapshot', { endpoint });
+    const { sizeBytes, version } = await fetchInto(write, client, limitOf(call));
     log.info('fetched snapshot', {
-      endpoint: endpoints[0],
-      size: sizeText(fetched.sizeBytes),
+      endpoint,
+      size: sizeText(sizeBytes),
       took: durationText((performance.now() - startedMs) * 1000),
       'etcd-version': version,
     });
+    return version;
+  };
+  if (target.kind === 'stdout') return void (await fetch(writeToStdout));
+  const version = await (target.kind === 'file'
+    ? saveFile(target.path, fetch, log)
+    : saveStream(target.path, fetch));
+  log.info('saved', { path: target.path });
+  call.say(`Snapshot saved at ${operand}`);
+  if (version !== '') call.say(`Server version ${version}`);
+}
+
+/** The handler of the stream's `error` event reports a failure. */
+function writeToStdout(bytes: Uint8Array): Promise<void> {
+  return new Promise((resolve) => process.stdout.write(bytes, (error) => error || resolve()));
+}
+
+async function saveStream(path: string, fetch: Fetch): Promise<string> {
+  const file = await open(path, constants.O_WRONLY).catch(cannotOpen(path));
+  try {
+    const version = await fetch((bytes) => file.writeFile(bytes));
+    if ((await file.stat()).isBlockDevice()) await file.sync().catch(cannotWrite);
+    return version;
+  } finally {
+    await file.close();
+  }
+}
+
+async function saveFile(path: string, fetch: Fetch, log: Logger): Promise<string> {
+  const partPath = `${path}.part`;
+  const file = await create(partPath).catch(cannotOpen(partPath));
+  try {
+    log.info('created temporary db file', { path: partPath });
+    const version = await fetch((bytes) => file.writeFile(bytes));
+    await file.sync().catch(cannotWrite);
     if (!(await hasName(file, partPath))) {
       throw interrupted(`another snapshot save to ${path} started during this one`);
     }
     await publish(partPath, path);
-    log.info('saved', { path });
+    return version;
   } finally {
     if (await hasName(file, partPath)) await rm(partPath, { force: true });
     await file.close();
   }
-  call.say(`Snapshot saved at ${path}`);
-  if (version !== '') call.say(`Server version ${version}`);
+}
+
+function cannotOpen(path: string): (error: NodeJS.ErrnoException) => never {
+  return (error) => {
+    throw interrupted(`could not open ${path} (open ${path}: ${reasonOf(error)})`);
+  };
+}
+
+function cannotWrite(error: unknown): never {
+  throw interrupted(writeComplaint(error));
 }
 
 /** What a save before has left under the name, or writes still, is another file. */
@@ -103,7 +142,7 @@ interface Fetched {
 }
 
 async function fetchInto(
-  file: FileHandle,
+  write: Write,
   client: Client,
   limit: { readonly timeoutMs: number },
 ): Promise<Fetched> {
@@ -117,14 +156,13 @@ async function fetchInto(
     for await (const part of client.rpc.maintenance.snapshot({}, limit)) {
       version ||= part.version;
       sizeBytes += part.blob.length;
-      await file.writeFile(part.blob);
+      await write(part.blob);
       const seen = Buffer.concat([tail, part.blob]);
       const end = Math.max(0, seen.length - CHECKSUM_BYTES);
       hash.update(seen.subarray(0, end));
       tail = Buffer.from(seen.subarray(end));
       progress.report(sizeBytes, sizeBytes + part.remainingBytes);
     }
-    await file.sync();
   } catch (error) {
     throw interrupted(error instanceof EtcdError ? explain(error) : writeComplaint(error));
   } finally {

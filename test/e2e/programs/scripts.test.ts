@@ -1,0 +1,129 @@
+// What scripts rely on: passwords from variables, snapshots into pipes, and both forms of an argument.
+
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { lstatSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ROOT as ETCDCTL } from '../../../src/cli/etcdctl/commands/commands.js';
+import { ROOT as ETCDUTL } from '../../../src/cli/etcdutl/commands.js';
+import { startServer } from '../../harness/built-server.js';
+import { Pki } from '../../harness/certs-command.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { freePort } from '../../harness/free-port.js';
+import { clientOf } from '../../harness/open-client.js';
+import { shell, startShell } from '../../harness/shell.js';
+
+function shellOf(t, env = {}) {
+  const options = { cwd: temporaryFolder(t, 'scripts'), env };
+  return {
+    options,
+    path: (name) => join(options.cwd, name),
+    async ok(line) {
+      const result = await shell(line, options);
+      assert.equal(result.code, 0, `${line}: ${result.stderr}`);
+      return result;
+    },
+    async fails(line, message) {
+      const { code, stdout, stderr } = await shell(line, options);
+      assert.deepEqual([code > 0, stdout], [true, ''], line);
+      assert.match(stderr, message);
+    },
+  };
+}
+
+test('an empty password opens no account', async (t) => {
+  const server = await startServer(t, { flags: ['--bcrypt-cost=4'] });
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
+  const { auth } = clientOf(t, server).rpc;
+  await sh.ok('etcdctl user add root:secret && etcdctl user add cn --no-password');
+  await sh.fails('echo "$UNSET" | etcdctl user passwd root --interactive=false', /empty password/);
+  await sh.fails('echo "$UNSET" | etcdctl user add ann --interactive=false', /use --no-password/);
+  await sh.fails('etcdctl user add "ann:$UNSET"', /use --no-password/);
+  await auth.userAdd({ name: 'bob', password: 'b' });
+  await auth.userChangePassword({ name: 'bob', password: '' });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await auth.authEnable({});
+  await assert.rejects(auth.authenticate({ name: 'bob', password: '' }), /authentication failed/);
+  const { stdout, stderr } = await sh.ok('echo secret | etcdctl --user root user list');
+  assert.deepEqual([stdout, stderr], ['bob\ncn\nroot\n', 'Password: \n']);
+});
+
+test('snapshot save writes to a pipe, a FIFO and through links', async (t) => {
+  const server = await startServer(t);
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
+  await clientOf(t, server).kv.put('k', 'v'.repeat(300_000));
+  await sh.ok(`set -e
+    etcdctl snapshot save - | cat > piped
+    etcdctl snapshot save /dev/stdout > redirected
+    mkfifo fifo; cat fifo > read & etcdctl snapshot save fifo; wait
+    mkdir a; ln -s a/next link; ln -s ../linked a/next; etcdctl snapshot save link`);
+  assert.ok(lstatSync(sh.path('fifo')).isFIFO() && lstatSync(sh.path('link')).isSymbolicLink());
+  for (const name of ['piped', 'redirected', 'read', 'linked']) {
+    const bytes = readFileSync(sh.path(name));
+    assert.ok(bytes.length > 300_000, name);
+    const hash = createHash('sha256').update(bytes.subarray(0, -32)).digest();
+    assert.deepEqual(bytes.subarray(-32), hash, name);
+  }
+  await sh.fails('etcdctl snapshot save - | true', /fetching snapshot/);
+  await sh.fails('etcdctl snapshot save - > /dev/full', /ENOSPC/);
+  await sh.fails('ln -s loop loop; etcdctl snapshot save loop', /open loop: /);
+});
+
+test('snapshot save chooses a healthy one of several endpoints', async (t) => {
+  const server = await startServer(t);
+  const { maintenance } = clientOf(t, server).rpc;
+  const endpoints = `127.0.0.1:${await freePort()},${server.clientUrl}`;
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: endpoints });
+  const raise = (alarm) => maintenance.alarm({ action: 1, alarm });
+  await raise(1);
+  const { stdout, stderr } = await sh.ok('etcdctl snapshot save a.db && test -s a.db');
+  assert.ok(stderr.includes(`Saving from ${server.clientUrl},`), stderr);
+  assert.match(stdout, /^Snapshot saved at a.db\n/);
+  await raise(2);
+  await sh.fails('etcdctl --command-timeout=1s snapshot save b.db', /give only its endpoint/);
+  await sh.ok(`ETCDCTL_ENDPOINTS=${server.clientUrl} etcdctl snapshot save b.db`);
+});
+
+test('a certificate from a pipe serves every connection of a command', async (t) => {
+  const pki = new Pki(t, 'm1=127.0.0.1');
+  const [client, peer] = [await freePort(), await freePort()].map((n) => `https://127.0.0.1:${n}`);
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: client, ETCDCTL_COMMAND_TIMEOUT: '20s' });
+  const { child } = startShell(
+    `exec etcd --name m1 --certs-dir ${pki.path('members/m1')} --initial-cluster m1=${peer} \
+      --listen-client-urls ${client} --advertise-client-urls ${client} \
+      --listen-peer-urls ${peer} --initial-advertise-peer-urls ${peer}`,
+    { cwd: sh.options.cwd },
+  );
+  t.after(() => child.kill('SIGKILL'));
+  const piped = (flag, name) => `--${flag} <(cat ${pki.path(`clients/root/${name}`)})`;
+  const tls = `${piped('cacert', 'ca.crt')} ${piped('cert', 'client.crt')} ${piped('key', 'client.key')}`;
+  await sh.ok(`etcdctl ${tls} endpoint status --cluster`);
+  await sh.ok(`etcdctl ${tls} doctor`);
+});
+
+test('a data directory is an operand or a flag', async (t) => {
+  const server = await startServer(t);
+  await clientOf(t, server).kv.put('a/b', 'v');
+  await server.stop();
+  const sh = shellOf(t, { DIR: server.dataDir });
+  assert.match((await sh.ok('etcdutl check $DIR')).stdout, /would start: yes/);
+  assert.match((await sh.ok('etcdutl du --data-dir $DIR')).stdout, /a\//);
+  assert.equal((await sh.ok('etcdutl get a/b --data-dir $DIR')).stdout, 'a/b\nv\n');
+  await sh.fails('etcdutl check $DIR --data-dir other', /accepts 0 arg/);
+});
+
+test('an error names the valid formats, or the other program', async (t) => {
+  const sh = shellOf(t);
+  await sh.fails('etcdctl get k -w yml', /unsupported output format\nHint: .*simple, json.*yaml/);
+  await sh.fails('etcdctl put k v -w table', /takes one of: simple, json, fields, protobuf\n/);
+  await sh.fails('etcdutl hashkv f -w yml', /takes one of: simple, table, fields, json\n/);
+  await sh.fails('etcdctl certs init', /Use "etcdutl certs"/);
+  for (const [one, other] of [
+    [ETCDCTL, ETCDUTL],
+    [ETCDUTL, ETCDCTL],
+  ])
+    for (const { name } of other.commands)
+      if (name !== 'options' && !one.commands.some((row) => row.name === name))
+        assert.match(one.hints.get(name) ?? '', new RegExp(`"${other.name} ${name}`), name);
+});
