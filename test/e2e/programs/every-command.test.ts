@@ -65,8 +65,8 @@ const OFFLINE = lines(`
 /** Their result is a report of what could not be reached. */
 const REPORTS = /^(doctor|top)$/;
 /** A member answers these without a leader. */
-const LOCAL = /^(defrag|endpoint (status|hashkv)|snapshot save|top)\b/;
-const NO_RESULT = /^(Error|Hint|Warning|Password)\b|^\{"level"/m;
+const LOCAL = /^(defrag|endpoint (status|hashkv)|snapshot save|lease list|du|top)\b/;
+const NO_RESULT = /^(Error|Hint|Warning|Password( of \S+)?):|^\{"level"/m;
 const STACK_TRACE = /^ +at .*:\d+:\d+/m;
 const SHORT = { ETCDCTL_COMMAND_TIMEOUT: '500ms', ETCDCTL_DIAL_TIMEOUT: '500ms' };
 const LONG = { ETCDCTL_COMMAND_TIMEOUT: '1h', ETCDCTL_DIAL_TIMEOUT: '1h' };
@@ -117,7 +117,7 @@ async function endsAtSigterm(line, options, port) {
   const target = `127.0.0.1:${relay.address().port}`;
   const env = { ...options.env, ETCDCTL_ENDPOINTS: target, TARGET: target };
   const { child, output, ended } = startShell(`exec ${line}`, { ...options, env });
-  const hasStarted = () => sockets.length > 0 || /ready|listening/.test(output.stderr);
+  const hasStarted = () => sockets.length > 0 || /ready|started/.test(output.stderr);
   await until(() => hasStarted() || child.exitCode !== null || child.signalCode !== null);
   await new Promise((resolve) => setTimeout(resolve, 300));
   child.kill('SIGTERM');

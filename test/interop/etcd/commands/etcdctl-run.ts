@@ -70,6 +70,9 @@ function flagsFor(endpoint: string | undefined): string[] {
   return endpoint === undefined ? [] : ['--endpoints', endpoint, ...PATIENT];
 }
 
+/** Go's etcdctl prints them to stdout, and ours to stderr (C14). */
+const PROMPTS = /^((Password( of \S+)?|Type password of \S+ again for confirmation): \n)+/;
+
 /** No command needs so long; one that hangs shows as killed. */
 const PATIENCE_MS = 30_000;
 
@@ -97,7 +100,9 @@ function spawned(run: Run): Promise<Printed> {
     child.on('close', (code) => {
       clearTimeout(timer);
       const status = code ?? SIGNALED;
-      const stderr = withoutLog(Buffer.concat(errors).toString('utf8'));
+      const prompts = out.toString('latin1').match(PROMPTS)?.[0] ?? '';
+      out = out.subarray(prompts.length);
+      const stderr = withoutLog(prompts + Buffer.concat(errors).toString('utf8'));
       // `lease keep-alive` can exit before the `lease revoke` that ended it does.
       meanwhile.then(
         (text) => resolve({ status, stdout: normalized(out, command) + text, stderr }),
