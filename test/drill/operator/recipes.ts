@@ -193,7 +193,11 @@ export function salvage(world: World, host: Host, command: readonly string[]): A
   const file = `salvaged${world.next()}.db`;
   // Only a report of a loss is consent to one.
   const onSuccess = (_: string, exitCode: number): void => {
-    host.snapshotData = exitCode === 0 ? host.directory.data : new Map();
+    // No client wrote a damaged value, and salvage may find the right one in the WAL.
+    const written = [...host.directory.data].filter(
+      ([, value]) => !world.acceptedValues.has(value),
+    );
+    host.snapshotData = new Map(exitCode === 0 ? written : []);
   };
   const identity = identityFlags(world, host, { hosts: [host], token: `salvaged-${world.next()}` });
   const restore = ['snapshot', 'restore', file, ...host.place, ...identity, ...BUMP];

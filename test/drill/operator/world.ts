@@ -47,6 +47,8 @@ export class World {
   origin: Origin;
   /** The writes that the members of that history must serve. */
   ledger = new Map<string, string>();
+  /** Damaged values that the operator has accepted. */
+  readonly acceptedValues = new Set<string>();
   members: readonly Member[] = [];
   /** The hosts of that history that served at the last check. */
   serving: readonly Host[] = [];

@@ -11,6 +11,7 @@ interface Damage {
   readonly host: Host;
   readonly key: string;
   readonly value: string;
+  readonly damaged: string;
 }
 
 export async function repair(world: World, random: Prng): Promise<Commands> {
@@ -23,12 +24,13 @@ export async function repair(world: World, random: Prng): Promise<Commands> {
 export async function acceptDamage(world: World, random: Prng): Promise<Commands> {
   const damage = await damageMember(world, random, 'db');
   if (damage === undefined) return undefined;
-  const { host, key, value } = damage;
+  const { host, key, value, damaged } = damage;
   const onSuccess = (stdout: string): void => {
     // The report lists the keys of the damaged page, and so asks for consent to this one.
     if (!/accepted the database/.test(stdout)) return;
     world.facts.add('accepted damage');
     world.ledger.delete(key);
+    world.acceptedValues.add(damaged);
     host.directory = { ...host.directory, data: new Map(world.ledger) };
   };
   return [
@@ -62,6 +64,7 @@ async function damageMember(
   const mask = pick(random, [0x20, 0x21]);
   // A change in the last record of the WAL would be a torn write, not damage.
   const [key, value] = [...world.ledger][Math.floor(world.ledger.size * 0.8)];
+  const damaged = String.fromCharCode(value.charCodeAt(0) ^ mask) + value.slice(1);
   await stopMember(world, host);
   for (const path of host
     .files()
@@ -69,11 +72,10 @@ async function damageMember(
     const bytes = Buffer.from(host.machine.read(path) ?? []);
     if (!bytes.includes(value)) continue;
     for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at)) bytes[at] ^= mask;
-    const damaged = String.fromCharCode(value.charCodeAt(0) ^ mask) + value.slice(1);
     world.record(host, `LC_ALL=C sed -i s/${value}/${damaged}/g ${path}`);
     host.machine.write(path, bytes);
     world.damaged.add(host.name);
     if (world.has('service-user')) host.machine.giveToServiceUser(path);
   }
-  return { host, key, value };
+  return { host, key, value, damaged };
 }

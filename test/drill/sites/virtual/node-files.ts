@@ -18,6 +18,8 @@ export function fsOf(running: Running) {
   return {
     constants,
     statSync,
+    // The standard streams are not on the drive.
+    fstatSync: () => ({ dev: -1, ino: -1 }),
     existsSync: (path: string) => statsOf(running(), path) !== undefined,
     readdirSync: (path: string) => asNode(() => running().disk.list(path)),
     realpathSync: (path: string) => statSync(path) && running().options.volume.resolve(path),
@@ -43,6 +45,7 @@ export function fsPromisesOf(running: Running) {
   const { statSync, rmSync } = fsOf(running);
   return {
     stat: async (path: string) => statSync(path),
+    readlink: async (path: string) => Promise.reject(systemError('EINVAL', 'readlink', path)),
     rm: async (...args: Parameters<typeof rmSync>) => rmSync(...args),
     rename: async (from: string, to: string) => asNode(() => running().disk.renameNow(from, to)),
     open: async (path: string, flags: string, permissions: number) => {
