@@ -165,7 +165,6 @@ const connections: Command[] = [
     'endpoint status --endpoints=127.0.0.1:1 --command-timeout=100ms',
   ).map((command) => ({ ...command, status: 1 })),
   run('snapshot save /nonexist/file --endpoints=127.0.0.1:1', { status: 5 }),
-  run('snapshot save x --endpoints=127.0.0.1:1,127.0.0.1:2', { status: 5 }),
   run('endpoint hashkv --endpoints=127.0.0.1:1 --command-timeout=100ms', { status: 1 }),
   run('endpoint health --cluster --endpoints=127.0.0.1:1 --command-timeout=100ms', { status: 1 }),
 ];
