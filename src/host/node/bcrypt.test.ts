@@ -21,10 +21,10 @@ test('every password matches the same hashes as with bcryptjs', async () => {
   }
 });
 
-test('only the released variants of a hash match', async () => {
+test('the versions of a hash match, and malformed hashes do not', async () => {
   const hash = hashSync('é', '$2a$04$abcdefghijklmnopqrstuu');
   const variants = [
-    ...['$2a', '$2b', '$2y', '$2x', '$3a'].map((version) => version + hash.slice(3)),
+    ...['$2a', '$2b', '$2y', '$2c', '$3a'].map((version) => version + hash.slice(3)),
     ...[hash.replace('tuu', 'tuv'), hash.replace('$04', '$03'), hash.slice(1), `${hash}.`, ''],
   ];
   const matches = await Promise.all(variants.map((variant) => matchesHash('é', variant)));

@@ -7,8 +7,6 @@ import { compareSync, encodeBase64, hashSync } from 'bcryptjs';
 import { bcrypt, bcryptVerify } from 'hash-wasm';
 
 const SALT_BYTES = 16;
-/** hash-wasm ignores the unused bits of the salt's last character, so they must be zero here. */
-const USUAL_HASH = /^\$2[aby]\$\d\d\$[./A-Za-z0-9]{21}[.Oeu][./A-Za-z0-9]{31}$/;
 /** hash-wasm ends a password at a zero byte, and replaces an unpaired surrogate. */
 const UNUSUAL_PASSWORD = /[\0\p{Surrogate}]/u;
 
@@ -30,6 +28,6 @@ export async function matchesHash(password: string, hash: string): Promise<boole
       return false;
     }
   };
-  if (UNUSUAL_PASSWORD.test(password) || !USUAL_HASH.test(hash)) return inJavaScript();
+  if (UNUSUAL_PASSWORD.test(password)) return inJavaScript();
   return bcryptVerify({ password, hash }).catch(inJavaScript);
 }
