@@ -26,12 +26,14 @@ export function runEtcdutl(run: {
 
 const DOINGS = /\tbbolt\t|\tresolved URL Host\t|\tretrying WAL snapshot scan /;
 const TRACE = /^(\t\/|(go\.etcd\.io|github\.com|main|runtime)[\w./()*-]*)/;
+/** Only etcd-ts lists the valid formats. */
+const FORMAT_HINT = /^Hint: -w takes one of: /;
 
 function comparable(stderr: string): string {
   const lines = stderr
     .replace(EXTENSION_HELP, '')
     .split('\n')
-    .filter((line) => !DOINGS.test(line) && !TRACE.test(line))
+    .filter((line) => !DOINGS.test(line) && !TRACE.test(line) && !FORMAT_HINT.test(line))
     .map((line) => line.replace(/^\d{4}-[^\t]*\t(\w+)\t[^\t]*\t/, '<time>\t$1\t'))
     .map((line) => line.replace(/, "initial-memory-map-size": \d+/, ''))
     // Sizes are those of two engines.
