@@ -53,9 +53,10 @@ test('snapshot save writes to a pipe, a FIFO and through links', async (t) => {
   const server = await startServer(t);
   const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
   await clientOf(t, server).kv.put('k', 'v'.repeat(300_000));
+  // Not /dev/stdout itself, which a faulty program would replace if it runs as root.
   await sh.ok(`set -e
     etcdctl snapshot save - | cat > piped
-    etcdctl snapshot save /dev/stdout > redirected
+    ln -s /dev/fd/1 stdout; etcdctl snapshot save stdout > redirected
     mkfifo fifo; cat fifo > read & etcdctl snapshot save fifo; wait
     mkdir a; ln -s a/next link; ln -s ../linked a/next; etcdctl snapshot save link`);
   assert.ok(lstatSync(sh.path('fifo')).isFIFO() && lstatSync(sh.path('link')).isSymbolicLink());
