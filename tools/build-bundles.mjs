@@ -118,8 +118,6 @@ async function settingsOf(name) {
         define: { 'import.meta.url': 'moduleUrl' },
         plugins: [YAML, INLINED_FILES],
       };
-    case 'record-yaml.cjs':
-      return { plugins: [YAML] };
     case 'etcdutl.cjs':
     case 'snapshot-commands.cjs':
       return { plugins: [INLINED_FILES, RECORD_YAML] };

@@ -1,141 +1,186 @@
-// Makes src/format/kubernetes-fields.ts: the names of everything that kube-apiserver stores, by
-// which the web console and etcdctl read it.
+// Generates src/format/kubernetes-fields.ts, the table by which the console and the programs decode
+// Kubernetes objects. It needs Go, to download the modules:
 //
-//   go mod download -json k8s.io/api@v0.35.0 k8s.io/apimachinery@v0.35.0    # says where they lie
-//   node dist/tools/kubernetes-fields.js API_FOLDER APIMACHINERY_FOLDER
+//   node dist/tools/kubernetes-fields.js
 //
-// The types of fields stand in Kubernetes' own schema (generated.proto), what an absent value means
-// in its Go types. What the marks mean is told where they are read:
-// src/format/kubernetes-schema.ts.
+// Field numbers and types come from each package's generated.proto. JSON names, inlining and the
+// omission of zero values come from its Go types. src/format/kubernetes-schema.ts has the notation.
 
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { KUBERNETES_VERSIONS, kubernetesModule } from '../test/harness/kubernetes-modules.js';
 import { ROOT } from './differential/root.js';
 
-/** By the group in `apiVersion`: what is stored in the version that newer ones are converted to. */
-const GROUPS: Readonly<Record<string, string>> = {
-  v1: 'core/v1',
-  'admissionregistration.k8s.io/v1': 'admissionregistration/v1',
-  'apps/v1': 'apps/v1',
-  'autoscaling/v2': 'autoscaling/v2',
-  'batch/v1': 'batch/v1',
-  'certificates.k8s.io/v1': 'certificates/v1',
-  'coordination.k8s.io/v1': 'coordination/v1',
-  'discovery.k8s.io/v1': 'discovery/v1',
-  'flowcontrol.apiserver.k8s.io/v1': 'flowcontrol/v1',
-  'networking.k8s.io/v1': 'networking/v1',
-  'node.k8s.io/v1': 'node/v1',
-  'policy/v1': 'policy/v1',
-  'rbac.authorization.k8s.io/v1': 'rbac/v1',
-  'scheduling.k8s.io/v1': 'scheduling/v1',
-  'storage.k8s.io/v1': 'storage/v1',
-};
-const NOT_STORED =
-  /(Template|TemplateSpec|StatusResult|RangeAllocation|Scale|Eviction|Binding|Review)$/;
-const STORED = /^(Cluster)?RoleBinding$/;
-/** Messages that are one value to whoever reads them. */
+const META = 'k8s.io.apimachinery.pkg.apis.meta.v1';
+/** The notation of protobuf's scalar types. */
 const SCALARS: Readonly<Record<string, string>> = {
+  string: '',
+  bytes: '#bytes',
+  bool: '#bool',
+  int32: '#int',
+  int64: '#int',
+};
+/** Messages that have their own JSON encoding. */
+const CUSTOM_JSON: Readonly<Record<string, string>> = {
   Time: '#time',
-  MicroTime: '#time',
+  MicroTime: '#microtime',
   Quantity: '#quantity',
-  IntOrString: '#number-or-text',
+  IntOrString: '#int-or-string',
   FieldsV1: '#json',
+  RawExtension: '#json',
 };
 
 interface Field {
   readonly number: number;
   readonly name: string;
   readonly marks: string;
+  /** A scalar type, or the full name of a message. */
   readonly type: string;
 }
 
-/** By package and name, such as `core/v1 Pod`. */
-type Messages = ReadonlyMap<string, readonly Field[]>;
-
-interface Source {
-  /** Name of its package in this program. */
-  readonly name: string;
-  readonly folder: string;
-  readonly goFile: string;
+interface Message {
+  /** Undefined unless the message is a kind. */
+  readonly apiVersion: string | undefined;
+  /** Its Go type is `[]string`. */
+  readonly isStringList: boolean;
+  /** Throws if a field has no Go declaration, so only messages that a kind uses are read. */
+  readonly readFields: () => Field[];
 }
 
-function readMessages(sources: readonly Source[]): Messages {
-  const messages = new Map<string, readonly Field[]>();
-  for (const { name, folder, goFile } of sources) {
-    const schema = readFileSync(join(folder, 'generated.proto'), 'utf8').replace(/\/\/.*$/gm, '');
-    const types = readFileSync(join(folder, goFile), 'utf8');
-    for (const [, message = '', body = ''] of schema.matchAll(/^message (\w+) \{(.*?)^\}/gms)) {
-      const go = new RegExp(`^type ${message} struct \\{(.*?)^\\}`, 'ms').exec(types)?.[1] ?? '';
-      messages.set(`${name} ${message}`, fieldsOf(name, body, go));
-    }
+/** By full name, such as `k8s.io.api.core.v1.Pod`. */
+type Messages = ReadonlyMap<string, Message>;
+
+function readMessages(version: string): Messages {
+  const api = kubernetesModule('api', version);
+  const folders = readdirSync(api, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('generated.proto'))
+    .map((path) => join(api, dirname(path)))
+    .sort();
+  const meta = join(kubernetesModule('apimachinery', version), 'pkg/apis/meta/v1');
+  return new Map([meta, ...folders].flatMap(readPackage));
+}
+
+/** Adds the messages and fields that a later release has removed, which clusters still store. */
+function withOlder(newer: Messages, older: Messages): Messages {
+  const merged = new Map(newer);
+  for (const [name, old] of older) {
+    const current = newer.get(name);
+    const readFields = (): Field[] => {
+      const fields = current?.readFields() ?? [];
+      const numbers = new Set(fields.map(({ number }) => number));
+      return [...fields, ...old.readFields().filter(({ number }) => !numbers.has(number))];
+    };
+    merged.set(name, { ...(current ?? old), readFields });
   }
-  return messages;
+  return merged;
 }
 
-function fieldsOf(packageName: string, body: string, go: string): Field[] {
-  const pattern = /(optional|repeated|) +(map<string, )?([.\w]+)>? (\w+) = (\d+);/g;
-  return [...body.matchAll(pattern)].map(
-    ([, label, map, type = '', protoName = '', number = '']) => {
-      const tag = new RegExp(`^.*protobuf:"\\w+,${number}[,"].*$`, 'm').exec(go)?.[0] ?? '';
-      const [, json = protoName, options = ''] = /json:"(\w*)(,[\w,]*)?"/.exec(tag) ?? [];
-      const isPointer = /^\s*\w+\s+\*/.test(tag);
-      // An empty text says nothing, unless it could have been left out.
-      const isNumber = /^(u?int\d+|bool|double)$/.test(type);
-      const isSaid = isPointer || (isNumber && !options.includes('omitempty'));
-      const marks = [
-        label === 'repeated' && '*',
-        map !== undefined && '%',
-        options.includes('inline') && '^',
-        type === 'bool' && '?',
-        isSaid && label !== 'repeated' && map === undefined && '!',
-      ];
-      return {
-        number: Number(number),
-        name: json === '' ? protoName : json,
-        marks: marks.filter((mark) => mark !== false).join(''),
-        type: typeOf(packageName, type),
-      };
-    },
-  );
+function readSource(path: string): string {
+  return readFileSync(path, 'utf8').replace(/^\s*(\/\/[^\n]*|\/\*.*?\*\/)/gms, '');
 }
 
-/** `.k8s.io.api.core.v1.Pod` → `core/v1 Pod` */
-function typeOf(packageName: string, type: string): string {
-  if (!type.startsWith('.')) return `${packageName} ${type}`;
-  const parts = type.split('.');
-  return `${parts.slice(-3, -1).join('/')} ${parts.at(-1)}`;
+function readGo(folder: string): string {
+  return readdirSync(folder)
+    .filter((name) => name.endsWith('.go') && !/_test|generated/.test(name))
+    .map((name) => readSource(join(folder, name)))
+    .join('\n');
 }
 
-function tableOf(messages: Messages): string[] {
+/** The body of a Go struct. An older API version may define it as the type of that name in v1. */
+function structOf(name: string, { go, folder }: { go: string; folder: string }): string {
+  const isOfV1 = new RegExp(`^type ${name} (= )?\\w*v1\\.${name}$`, 'm').test(go);
+  const source = isOfV1 ? readGo(join(folder, '..', 'v1')) : go;
+  return new RegExp(`^type ${name} struct \\{(.*?)^\\}`, 'ms').exec(source)?.[1] ?? '';
+}
+
+function readPackage(folder: string): [string, Message][] {
+  const proto = readSource(join(folder, 'generated.proto'));
+  const go = readGo(folder);
+  const packageName = /^package ([\w.]+);/m.exec(proto)?.[1] ?? '';
+  // The kinds of the meta package, such as Status, are registered in the core group.
+  const group = packageName === META ? '' : /^const GroupName = "(.*)"/m.exec(go)?.[1];
+  if (group === undefined) throw new Error(`${folder} has no GroupName`);
+  const apiVersion = `${group && `${group}/`}${packageName.split('.').at(-1)}`;
+  return Array.from(proto.matchAll(/^message (\w+) \{(.*?)^\}/gms), ([, name = '', body = '']) => {
+    const struct = structOf(name, { go, folder });
+    const isKind = /^\s*(\w+\.)?TypeMeta\s/m.test(struct) || name === 'WatchEvent';
+    const isStringList = go.includes(`\ntype ${name} []string`);
+    const message = {
+      apiVersion: isKind && !name.endsWith('List') ? apiVersion : undefined,
+      isStringList,
+      readFields: () => fieldsOf({ packageName, body, struct }),
+    };
+    return [`${packageName}.${name}`, message];
+  });
+}
+
+function fieldsOf(source: { packageName: string; body: string; struct: string }): Field[] {
+  const { packageName, body, struct } = source;
+  const pattern = /(optional |repeated |map<[.\w]+, )([.\w]+)>? (\w+) = (\d+)/g;
+  return Array.from(body.matchAll(pattern), ([, label = '', type = '', name = '', number = '']) => {
+    const line =
+      new RegExp(`^.*protobuf:"\\w+,${number}[,"].*$`, 'm').exec(struct)?.[0] ??
+      new RegExp(`^\\s*${name}\\s.*$`, 'im').exec(struct)?.[0];
+    if (line === undefined) throw new Error(`no Go field for ${name} in ${packageName}:${body}`);
+    const isScalar = /^[a-z]/.test(type);
+    const isLocal = !isScalar && !type.startsWith('.');
+    return {
+      number: Number(number),
+      name: /json:"([^,"]+)/.exec(line)?.[1] ?? name,
+      marks: label === 'optional ' ? marksOf(line, isScalar) : label === 'repeated ' ? '*' : '%',
+      type: isLocal ? `${packageName}.${type}` : type.replace(/^\./, ''),
+    };
+  });
+}
+
+/** Follows the rules of encoding/json for the Go field that `line` declares. */
+function marksOf(line: string, isScalar: boolean): string {
+  if (/json:"[,"]/.test(line)) return '^';
+  const isPointer = /^\s*\w+\s+\*/.test(line);
+  const omitsZero = line.includes(',omitzero') || (isScalar && line.includes(',omitempty'));
+  return isPointer || !omitsZero ? '!' : '';
+}
+
+function tableOf(messages: Messages): { kinds: string[]; lines: string[] } {
   const lines: string[] = [];
-  const lineOf = new Map<string, number>();
+  const indexes = new Map<string, number>();
+  const inProgress = new Set<string>();
   const refer = (type: string): string => {
-    const scalar = SCALARS[type.split(' ')[1] ?? ''];
-    const fields = messages.get(type);
-    if (scalar !== undefined || fields === undefined) return scalar ?? '';
-    const known = lineOf.get(type);
-    if (known !== undefined) return `#${known}`;
-    // The line is taken first: messages may hold each other.
-    const at = lines.push('') - 1;
-    lineOf.set(type, at);
-    const text = lineText(fields, refer);
-    const same = lines.indexOf(text);
-    lines[at] = text;
-    if (same < 0 || at < lines.length - 1) return `#${at}`;
-    // Many are alike: conditions, references.
-    lines.pop();
-    lineOf.set(type, same);
-    return `#${same}`;
+    const known = SCALARS[type] ?? CUSTOM_JSON[shortName(type)];
+    if (known !== undefined) return known;
+    const message = messages.get(type);
+    if (message === undefined) throw new Error(`the decoder does not support the type ${type}`);
+    if (message.isStringList) return '#strings';
+    if (!indexes.has(type)) {
+      // A message that contains itself needs its index before its text.
+      if (inProgress.has(type)) indexes.set(type, lines.push('') - 1);
+      else addLine(type, message);
+    }
+    return `#${indexes.get(type)}`;
   };
-  const kinds = [...Object.entries(GROUPS)].flatMap(([group, packageName]) =>
-    [...messages]
-      .filter(([name, fields]) => name.startsWith(`${packageName} `) && isKind(name, fields))
-      .map(([name]) => `${group} ${name.split(' ')[1]}${refer(name)}`),
-  );
-  return [kinds.join(','), ...lines];
+  const addLine = (type: string, message: Message): void => {
+    inProgress.add(type);
+    const text = lineText(message.readFields(), refer);
+    // Equal messages share a line, as most versions of a kind do. An empty line may be reserved.
+    const same = text === '' ? -1 : lines.indexOf(text);
+    const index = indexes.get(type) ?? (same < 0 ? lines.length : same);
+    lines[index] = text;
+    indexes.set(type, index);
+  };
+  const kinds = new Map<string, string>();
+  for (const [type, { apiVersion }] of messages) {
+    if (apiVersion === undefined) continue;
+    const head = kinds.get(apiVersion) ?? apiVersion;
+    kinds.set(apiVersion, `${head} ${shortName(type)}${refer(type)}`);
+  }
+  return { kinds: [...kinds.values()], lines };
 }
 
-/** A number is left out where it follows the one before. */
+function shortName(type: string): string {
+  return type.slice(type.lastIndexOf('.') + 1);
+}
+
+/** A number is omitted where it follows the previous one. */
 function lineText(fields: readonly Field[], refer: (type: string) => string): string {
   const texts = fields.map(({ number, name, marks, type }, i) => {
     const isNext = number === (fields[i - 1]?.number ?? 0) + 1;
@@ -144,24 +189,14 @@ function lineText(fields: readonly Field[], refer: (type: string) => string): st
   return texts.join(' ');
 }
 
-function isKind(name: string, fields: readonly Field[]): boolean {
-  const [, kind = ''] = name.split(' ');
-  const hasMetadata = fields.some(
-    ({ number, type }) => number === 1 && type === 'meta/v1 ObjectMeta',
-  );
-  return hasMetadata && (!NOT_STORED.test(kind) || STORED.test(kind));
+function arrayText(name: string, items: readonly string[]): string {
+  return `export const ${name}: readonly string[] = [\n${items.map((item) => `  '${item}',\n`).join('')}];\n`;
 }
 
-const [api = '', machinery = ''] = process.argv.slice(2);
-const sources = Object.values(GROUPS).map((name) => {
-  return { name, folder: join(api, name), goFile: 'types.go' };
-});
-const meta = { name: 'meta/v1', folder: join(machinery, 'pkg/apis/meta/v1'), goFile: 'types.go' };
-const lines = tableOf(readMessages([...sources, meta]));
-const text = `// Made by tools/kubernetes-fields.ts from k8s.io/api v0.35.0: the kinds, then the fields of a
-// message in each line. kubernetes-schema.ts tells how they are written.
+const { kinds, lines } = tableOf(KUBERNETES_VERSIONS.map(readMessages).reduce(withOlder));
+const text = `// Generated by tools/kubernetes-fields.ts from k8s.io/api ${KUBERNETES_VERSIONS.at(-1)} to ${KUBERNETES_VERSIONS[0]}.
+// kubernetes-schema.ts describes the notation.
 
-export const KUBERNETES_FIELDS: readonly string[] = [
-${lines.map((line) => `  '${line}',\n`).join('')}];
-`;
+${arrayText('KUBERNETES_KINDS', kinds)}
+${arrayText('KUBERNETES_MESSAGES', lines)}`;
 writeFileSync(join(ROOT, 'src', 'format', 'kubernetes-fields.ts'), text);

@@ -97,6 +97,8 @@ const EXTENDED_TESTS = new Set([
   'test/interop/etcd/commands/our-etcdctl',
   'test/interop/etcd/files/files',
   'test/interop/etcd/restarts',
+  'test/interop/kubernetes/older-fixtures',
+  'test/interop/kubernetes/restore',
   'test/interop/package/package-sources',
   'test/interop/package/runtimes',
   'test/interop/package/standalone',

@@ -1,41 +1,57 @@
-// What the fields of Kubernetes' objects are called. The first line of the table names the kinds,
-// each further line the fields of a message:
+// Parses the generated table of Kubernetes' types. A line of KUBERNETES_KINDS has an apiVersion and
+// its kinds, and a line of KUBERNETES_MESSAGES has the fields of one message:
 //
-//   v1 Pod#9          the kind Pod of v1 is the message in line 9
-//   2containers*#146  field 2, `containers`, is a list of the message in line 146; a field without a
-//                     number has the next one
-//   %   a map          ^   its fields stand among those of the message that has it
-//   ?   true or false  !   also zero is said: it is not the same as nothing
-//   #time, #quantity … a message that is one value to people
+//   v1 Pod#9          the kind Pod of v1 is message 9
+//   2containers*#146  field 2, `containers`, is a list of message 146
+//   name              a string, with the number after that of the previous field
+//   #int, #time …     a scalar, or a message with its own JSON encoding
+//
+// The marks are `*` for a list, `%` for a map, `^` for a message whose fields are inlined, and `!`
+// for a field whose zero value is printed.
 
-import { KUBERNETES_FIELDS } from './kubernetes-fields.js';
+import { KUBERNETES_KINDS, KUBERNETES_MESSAGES } from './kubernetes-fields.js';
 
-export interface FieldName {
+export interface FieldSchema {
+  readonly number: number;
   readonly name: string;
-  readonly marks: string;
-  /** A line, or the name of a value; '': a text or a number. */
-  readonly type: string;
+  readonly mark: string;
+  /** The index of a message, the name of another type, or '' for a string. */
+  readonly type: number | string;
+  /** The position in its message. */
+  readonly order: number;
 }
 
-export type FieldNames = ReadonlyMap<number, FieldName>;
+/** By field number. */
+export type MessageSchema = ReadonlyMap<number, FieldSchema>;
 
-export function namesOfKind(apiVersion: string, kind: string): FieldNames | undefined {
-  const entry = (KUBERNETES_FIELDS[0] ?? '')
-    .split(',')
-    .find((one) => one.startsWith(`${apiVersion} ${kind}#`));
-  return entry === undefined ? undefined : namesOfMessage(entry.split('#')[1] ?? '');
+const MESSAGES: readonly MessageSchema[] = KUBERNETES_MESSAGES.map(parseMessage);
+const KINDS: ReadonlyMap<string, number> = new Map(KUBERNETES_KINDS.flatMap(parseKinds));
+
+export function schemaOfKind(apiVersion: string, kind: string): MessageSchema | undefined {
+  const index = KINDS.get(`${apiVersion} ${kind}`);
+  return index === undefined ? undefined : schemaOfMessage(index);
 }
 
-/** undefined: it is no message. */
-export function namesOfMessage(type: string): FieldNames | undefined {
-  const line = /^\d+$/.test(type) ? KUBERNETES_FIELDS[Number(type) + 1] : undefined;
-  if (line === undefined) return undefined;
-  let last = 0;
-  const names = new Map<number, FieldName>();
-  for (const field of line.matchAll(/(\d*)(\w+)([*%^?!]*)(?:#([\w-]+))?/g)) {
-    const [, number = '', name = '', marks = '', type = ''] = field;
-    last = number === '' ? last + 1 : Number(number);
-    names.set(last, { name, marks, type });
+export function schemaOfMessage(index: number): MessageSchema {
+  return MESSAGES[index];
+}
+
+function parseKinds(line: string): [string, number][] {
+  const [apiVersion, ...kinds] = line.split(' ');
+  return kinds.map((entry) => {
+    const [kind, index] = entry.split('#');
+    return [`${apiVersion} ${kind}`, Number(index)];
+  });
+}
+
+function parseMessage(line: string): MessageSchema {
+  const fields = new Map<number, FieldSchema>();
+  let number = 0;
+  for (const match of line.matchAll(/(\d*)([\w-]+)([*%^!]?)#?(\d*)(\S*)/g)) {
+    const [, digits, name, mark, index, typeName] = match;
+    number = digits === '' ? number + 1 : Number(digits);
+    const type = index === '' ? typeName : Number(index);
+    fields.set(number, { number, name, mark, type, order: fields.size });
   }
-  return names;
+  return fields;
 }

@@ -2,11 +2,11 @@
 // control characters. It is a separate bundle, so that other output formats do not load the decoder.
 
 import type { KeyValue } from '../wire/gen/mvccpb.js';
-import { bytesOf, decodeText, latin1Of, toBase64 } from './byte-text.js';
+import { bytesOf, decodeText, latin1Of } from './byte-text.js';
 import { jsonTree } from './json-tree.js';
-import { readKubernetes, type Writer } from './kubernetes-text.js';
+import { managerNames, readKubernetes } from './kubernetes-text.js';
 import { diffLines, unifiedDiff } from './line-diff.js';
-import { isPrintable, Plain, type Tree, yamlText } from './yaml-writer.js';
+import { binaryTree, isPrintable, Plain, type Tree, yamlText } from './yaml-writer.js';
 
 export interface YamlOptions {
   /** Keys and values are not decoded, but shown as `\x66\x6f\x6f`. */
@@ -24,7 +24,8 @@ export interface KeyEvent {
 
 interface DecodedValue {
   readonly tree: Tree;
-  readonly writer?: Writer | undefined;
+  /** The names in a Kubernetes object's `managedFields`. */
+  readonly managers?: readonly string[];
   /** How kube-apiserver has encrypted it. */
   readonly encrypted?: string;
 }
@@ -90,8 +91,8 @@ function fieldsOf(kv: KeyValue, options: YamlOptions): Fields {
     if (number !== 0) fields.set(name, new Plain(String(number)));
   if (kv.lease !== 0n) fields.set('lease', kv.lease.toString(16));
   if (kv.version === 0 || options.keysOnly) return fields;
-  const { tree, writer, encrypted } = decode(kv.value, options);
-  if (writer !== undefined) fields.set('last_writer', `${writer.name} at ${writer.time}`);
+  const { tree, managers = [], encrypted } = decode(kv.value, options);
+  if (managers.length > 0) fields.set('field_managers', managers);
   if (encrypted !== undefined) fields.set('encrypted', encrypted);
   return fields.set('value', tree);
 }
@@ -102,19 +103,18 @@ function decode(value: Uint8Array, options: YamlOptions): DecodedValue {
   if (prefix !== null) {
     const [, provider, name] = prefix;
     const detail = provider === undefined ? '' : ` with ${provider} (${name})`;
-    return { tree: binaryOf(value), encrypted: `by kube-apiserver${detail}; read it with kubectl` };
+    return {
+      tree: binaryTree(value),
+      encrypted: `by kube-apiserver${detail}; read it with kubectl`,
+    };
   }
   const object = readKubernetes(value);
-  if (object !== undefined) return object;
+  if (object !== undefined) return { tree: object.tree, managers: managerNames(object) };
   const scalar = scalarOf(value, options);
   return { tree: (typeof scalar === 'string' && jsonTree(scalar)) || scalar };
 }
 
 function scalarOf(bytes: Uint8Array, { hex }: YamlOptions): Tree {
-  if (!hex) return decodeText(bytes) ?? binaryOf(bytes);
+  if (!hex) return decodeText(bytes) ?? binaryTree(bytes);
   return Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
-}
-
-function binaryOf(bytes: Uint8Array): Plain {
-  return new Plain(`!!binary ${toBase64(bytes)}`);
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
-import { yamlText } from './yaml-writer.js';
+import { type Tree, yamlText } from './yaml-writer.js';
 import { SEED } from '../../test/harness/run-settings.js';
 
 const EXAMPLES = [
@@ -18,6 +18,9 @@ const EXAMPLES = [
   '0o7',
   'a\n\n',
   '',
+  'k'.repeat(2000),
+  'a\n \n',
+  'a\n\tb\n  \nc',
 ];
 
 test('strings survive as keys and values in YAML 1.1 and 1.2', () => {
@@ -29,4 +32,19 @@ test('strings survive as keys and values in YAML 1.1 and 1.2', () => {
   });
   const examples = EXAMPLES.map((text): [string] => [text]);
   fc.assert(property, { seed: SEED, examples });
+});
+
+test('strings that only kubectl would read as numbers are quoted', () => {
+  for (const text of ['0X1F', '0O7', '0B1', '9E_1', '-_1', '0_x1', '0b-1', '1_0.5e1_0'])
+    assert.equal(yamlText([text]), `- "${text}"`);
+  assert.equal(yamlText(['10.0.0.1', '--v=2', '100Mi']), '- 10.0.0.1\n- --v=2\n- 100Mi');
+});
+
+test('a deep tree reads back, and its indentation is bounded', () => {
+  let tree: Tree = new Map(EXAMPLES.map((text) => [text, text]));
+  for (let depth = 0; depth < 150; depth++)
+    tree = depth % 3 === 0 ? [tree, 'a\nb'] : new Map([['a', tree]]);
+  const text = yamlText(tree);
+  assert.deepEqual(parse(`${text}\n`, { mapAsMap: true }), tree);
+  assert.doesNotMatch(text, / {100}/);
 });

@@ -83,6 +83,40 @@ export const KEY_CASES: Cases = {
     }
   },
 
+  async 'a Secret is hidden until the user asks, also as it changes'({ page, client }) {
+    const put = (password: string): Promise<unknown> =>
+      client.kv.put(
+        '/hidden/db',
+        JSON.stringify({ apiVersion: 'v1', kind: 'Secret', data: { password } }),
+      );
+    const assertHidden = async (): Promise<void> =>
+      assert.doesNotMatch(await page.tab.content(), /c2VjcmV0/);
+    await put('c2VjcmV0MQ==');
+    await page.go('#keys?in=/hidden/&key=/hidden/db');
+    await page.read('.history', 'Secret');
+    await assertHidden();
+    await page.click('button', 'Show Secret');
+    await page.read('pre.yaml', 'password: c2VjcmV0MQ==');
+    await put('c2VjcmV0Mg==');
+    await page.click('.timeline a', 'Secret changed');
+    await page.read('.inside button', 'Show Secret');
+    await assertHidden();
+    await page.assertAccessible();
+    await page.click('.inside button', 'Show Secret');
+    await page.read('.diff ins', 'c2VjcmV0Mg==');
+    await page.go('#changes?in=/hidden/');
+    await page.read('.event', 'Secret changed');
+    await assertHidden();
+    await page.go('#keys?in=/hidden/');
+    await page.click('button', 'Search');
+    await page.type('.finder input', 'password');
+    await page.click('[name=values]');
+    await page.click('button', 'Find');
+    await page.read('.matches a', '/hidden/db');
+    await assertHidden();
+    await page.click('button', 'Search');
+  },
+
   async 'leaving an edit asks first, and the keyboard works'(stage) {
     const { page, client } = stage;
     for (const name of ['one', 'two']) await client.kv.put(`/edit/${name}`, name);

@@ -9,7 +9,7 @@ import { readKubernetes } from '../../format/kubernetes-text.js';
 import { diffLines } from '../../format/line-diff.js';
 import { sizeText } from '../format/quantities.js';
 import type { KeyValue } from './store.js';
-import { plainText, valueTexts } from '../format/value-text.js';
+import { isSecret, plainText, valueTexts } from '../format/value-text.js';
 import type { Change, Version } from './watch-socket.js';
 
 const VALUE_BYTES_MAX = 65_536;
@@ -44,6 +44,7 @@ function differenceOf(before: Version, after: Version): string {
   if (old === undefined || now === undefined) {
     return [before, after].map((one) => sizeText(one.omittedBytes ?? one.value.length)).join(' → ');
   }
+  if (old !== now && (isSecret(before.value) || isSecret(after.value))) return 'Secret changed';
   const all = diffLines(old, now);
   const lines = all.filter(({ kind }) => kind !== 'same');
   if (lines.length === 0) return 'value unchanged';
@@ -70,9 +71,10 @@ function pairText(gone: string | undefined, come: string | undefined): string {
 
 function withoutCommon(old: string, now: string): [string, string] {
   if (Math.min(old.length, now.length) < LONG_CHARACTERS) return [old, now];
-  let common = 0;
-  while (common < old.length && old[common] === now[common]) common++;
-  const start = old.slice(0, common).search(/[^/:\s,]*$/);
+  let start = 0;
+  for (let i = 0; i < old.length && old[i] === now[i]; i++) {
+    if (/[/:\s,]/.test(old[i])) start = i + 1;
+  }
   return start < LONG_CHARACTERS / 2
     ? [old, now]
     : [`…${old.slice(start)}`, `…${now.slice(start)}`];

@@ -4,7 +4,7 @@
 // last ones are kept until then, and of a revision that changed thousands of keys only the first.
 
 import { gistOf } from './gist.js';
-import { readKubernetes, type Writer } from '../../format/kubernetes-text.js';
+import { type FieldManager, readKubernetes } from '../../format/kubernetes-text.js';
 import type { Change } from './watch-socket.js';
 
 export interface ChangeRow {
@@ -15,8 +15,8 @@ export interface ChangeRow {
   readonly version: number;
   /** What changed, in a line. */
   readonly gist: string;
-  /** Who says to have written it: objects of Kubernetes do. */
-  readonly writer: Writer | undefined;
+  /** The author of a change to a Kubernetes object, if the change itself records one. */
+  readonly writer: FieldManager | undefined;
 }
 
 /** What a revision changed, all at once. */
@@ -83,6 +83,18 @@ export class Moments {
 
 export function rowOf(change: Change): ChangeRow {
   const { kind, key, revision, current } = change;
-  const writer = current && readKubernetes(current.value)?.writer;
+  const writer = writerOf(change);
   return { kind, key, revision, version: current?.version ?? 0, gist: gistOf(change), writer };
+}
+
+/** The one manager to which this change gave a new time. Scaling or removing a field gives none. */
+function writerOf({ current, previous }: Change): FieldManager | undefined {
+  if (current === undefined) return undefined;
+  const before = current.version === 1 ? [] : previous && readKubernetes(previous.value)?.managers;
+  if (before === undefined) return undefined;
+  const known = new Set(before.map(({ name, time }) => `${time} ${name}`));
+  const updated = readKubernetes(current.value)?.managers.filter(
+    ({ name, time }) => time !== '' && !known.has(`${time} ${name}`),
+  );
+  return updated?.length === 1 ? updated[0] : undefined;
 }

@@ -77,10 +77,7 @@ function previewOf({ value, lease, modRevision, version }: KeyValue): Preview {
 
 function beginningOf(value: Uint8Array): string {
   const object = readKubernetes(value);
-  if (object !== undefined) {
-    const { kind, writer } = object;
-    return writer === undefined ? kind : `${kind}, by ${writer.name}`;
-  }
+  if (object !== undefined) return object.kind;
   // A cut may fall into the midst of a character.
   const text = plainText(value.subarray(0, TEXT_CHARACTERS_MAX * 4)) ?? plainText(value);
   return visible((text ?? '').replace(/\s+/g, ' ').trim()).slice(0, TEXT_CHARACTERS_MAX);

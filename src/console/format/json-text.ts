@@ -4,6 +4,8 @@
 import { jsonTokens } from '../../format/json-tree.js';
 
 const INDENT = '  ';
+/** Without a bound, the text would grow with the square of the depth. */
+const INDENTS_MAX = 40;
 
 /** undefined: it is no JSON, or no object and no list. */
 export function indentJson(text: string): string | undefined {
@@ -28,5 +30,5 @@ export function indentJson(text: string): string | undefined {
 }
 
 function newLine(depth: number): string {
-  return `\n${INDENT.repeat(depth)}`;
+  return `\n${INDENT.repeat(Math.min(depth, INDENTS_MAX))}`;
 }

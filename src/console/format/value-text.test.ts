@@ -13,14 +13,14 @@ test('a displayed value keeps its white space, and shows every hidden character'
   assert.equal(inOrder('é\t\u202e\u200b\x9b\r\n'), 'é\t\\u{202e}\\u{200b}\\x9b\r\n');
 });
 
-test('an object of Kubernetes is YAML, and tells who wrote it', () => {
+test('an object of Kubernetes is YAML, and names its field managers', () => {
   const lines = readFileSync('test/harness/browser/kubernetes.jsonl', 'utf8').trimEnd().split('\n');
   const written = lines.map((line) => JSON.parse(line) as { key: string; value?: string });
   const last = (key: string): Uint8Array =>
     Buffer.from(written.findLast((one) => one.key === key)?.value ?? '', 'base64');
   const deployment = valueTexts(last('/registry/deployments/shop/web'));
   assert.deepEqual(deployment.formats, ['yaml', 'hex']);
-  assert.equal(deployment.writer?.name, 'kubectl-edit');
+  assert.ok(deployment.managers.includes('kubectl-edit'));
   const yaml = `apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -28,7 +28,7 @@ metadata:
   namespace: shop
   uid: 6f0c1d2e-0000-4000-8000-000000000001
   generation: 3
-  creationTimestamp: 2026-12-23T02:41:00Z
+  creationTimestamp: "2026-12-23T02:41:00Z"
   labels:
     app: web
 spec:
@@ -44,6 +44,8 @@ spec:
       containers:
       - name: web
         image: registry.example/shop/web:1.24.0
+        resources: {}
+  strategy: {}
 status:
   observedGeneration: 1
   replicas: 2
@@ -56,10 +58,7 @@ status:
     assert.ok(value === undefined || /^kind: \w+$/m.test(text), key);
     assert.doesNotMatch(text, /^\s*"?\d+"?:/m, key);
   }
-  assert.match(
-    valueTexts(last('/registry/secrets/shop/web-tls')).textAs('yaml'),
-    /tls.key: !!binary MII/,
-  );
+  assert.match(valueTexts(last('/registry/secrets/shop/web-tls')).textAs('yaml'), /tls.key: MII/);
 });
 
 test('JSON keeps every digit, the order and doubles of its names', () => {
@@ -93,4 +92,9 @@ test('what is no text is bytes', () => {
   ];
   assert.deepEqual(hex.split('\n'), rows);
   assert.deepEqual(valueTexts(bytes('limits:\n  - 1\n')).formats, ['text', 'hex']);
+});
+
+test('indented JSON does not grow with the square of its depth', () => {
+  const text = '['.repeat(5000) + ']'.repeat(5000);
+  assert.ok(valueTexts(bytes(text)).textAs('json').length < 100 * text.length);
 });

@@ -3,7 +3,7 @@
 
 import { decodeText } from '../../format/byte-text.js';
 import { indentJson } from './json-text.js';
-import { readKubernetes, type Writer } from '../../format/kubernetes-text.js';
+import { managerNames, readKubernetes } from '../../format/kubernetes-text.js';
 
 export type Format = 'yaml' | 'json' | 'text' | 'hex';
 
@@ -23,14 +23,19 @@ export interface ValueTexts {
   readonly textAs: (format: Format) => string;
   /** `Pod`; undefined: it is no object of Kubernetes. */
   readonly kind: string | undefined;
-  /** Who says to have written it. */
-  readonly writer: Writer | undefined;
+  /** The names in a Kubernetes object's `managedFields`. */
+  readonly managers: readonly string[];
 }
 
 /** undefined: it is no text, or has characters that would be lost in it. */
 export function plainText(value: Uint8Array): string | undefined {
   const text = decodeText(value);
   return text === undefined || BINARY.test(text) ? undefined : text;
+}
+
+/** A Kubernetes Secret is shown only on request. Its annotations can repeat its data. */
+export function isSecret(value: Uint8Array | undefined): boolean {
+  return value !== undefined && readKubernetes(value)?.isSecret === true;
 }
 
 export function valueTexts(value: Uint8Array): ValueTexts {
@@ -47,7 +52,7 @@ export function valueTexts(value: Uint8Array): ValueTexts {
     formats: [...formats, 'hex'],
     textAs: (format) => (format === 'hex' ? hexText(value) : (texts[format] ?? '')),
     kind: object?.kind,
-    writer: object?.writer,
+    managers: object ? managerNames(object) : [],
   };
 }
 

@@ -10,8 +10,8 @@ import { inOrder } from '../format/bytes.js';
 import { type DiffLine, diffLines } from '../../format/line-diff.js';
 import { countOf } from '../format/quantities.js';
 import type tokenize from '../format/syntax.js';
-import { valueTexts } from '../format/value-text.js';
-import { Pre } from './controls.js';
+import { isSecret, valueTexts } from '../format/value-text.js';
+import { Button, Pre } from './controls.js';
 
 const COLOURED_CHARACTERS_MAX = 50_000;
 const CONTEXT_LINES = 3;
@@ -69,7 +69,34 @@ export function CodeEditor({
 
 export function Diff({ before, after }: { before?: Uint8Array; after?: Uint8Array }): VNode {
   const lines = useMemo(() => folded(compare(before, after)).map(lineView), [before, after]);
-  return <Pre class="diff">{lines}</Pre>;
+  return (
+    <SecretGuard before={before} after={after}>
+      <Pre class="diff">{lines}</Pre>
+    </SecretGuard>
+  );
+}
+
+/** If either value is a Kubernetes Secret, renders its children only after the user asks. */
+export function SecretGuard({
+  before,
+  after,
+  children,
+}: {
+  before?: Uint8Array;
+  after?: Uint8Array;
+  children: ComponentChildren;
+}): ComponentChildren {
+  const [isShown, setShown] = useState(false);
+  const hasSecret = useMemo(() => isSecret(before) || isSecret(after), [before, after]);
+  if (!hasSecret) return children;
+  return (
+    <>
+      <div class="actions">
+        <Button onClick={() => setShown(!isShown)}>{isShown ? 'Hide' : 'Show'} Secret</Button>
+      </div>
+      {isShown && children}
+    </>
+  );
 }
 
 /** Compares in the most readable format that both values have. */

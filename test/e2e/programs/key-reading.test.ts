@@ -60,11 +60,11 @@ test('reading keys from a shell', async (t) => {
   await ctl(`snapshot save ${snapshot}`);
 
   await t.test('get, watch and history decode a Deployment', async () => {
-    const { key, value, last_writer } = parse(
+    const { key, value, field_managers } = parse(
       await ctl(`get ${WEB} --rev ${deletion - 1} -w yaml`),
     );
     assert.deepEqual([key, value.kind, value.spec.replicas], [WEB, 'Deployment', 3]);
-    assert.match(last_writer, /^kubectl-edit at 20/);
+    assert.ok(field_managers.includes('kubectl-edit'));
     const versions = documentsOf(await ctl(`history ${WEB} -w yaml`));
     assert.deepEqual(
       versions.map(({ type }) => type),

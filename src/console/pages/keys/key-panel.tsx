@@ -10,7 +10,7 @@ import { inOrder, keyText } from '../../format/bytes.js';
 import { countText, sizeText } from '../../format/quantities.js';
 import { FORMAT_NAMES, type Format, plainText, valueTexts } from '../../format/value-text.js';
 import { startLog, useChangeLog } from '../../ui/change-log.js';
-import { Coloured, Diff } from '../../ui/code.js';
+import { Coloured, Diff, SecretGuard } from '../../ui/code.js';
 import { type Dialog, mayEdit, useApp } from '../../ui/context.js';
 import { Action, Button, LiveBadge, Pending, Pre } from '../../ui/controls.js';
 import { CopyButton } from '../../ui/copy.js';
@@ -136,7 +136,7 @@ function Value({ current }: { current: KeyValue }): VNode {
   const { key, value, modRevision, createRevision, version, lease } = current;
   const [chosen, choose] = useState<Format | undefined>(undefined);
   const [isWhole, setWhole] = useState(false);
-  const { formats, textAs, writer } = useMemo(() => valueTexts(value), [value]);
+  const { formats, textAs, managers } = useMemo(() => valueTexts(value), [value]);
   const format = formats.find((one) => one === chosen) ?? formats[0];
   const text = useMemo(() => textAs(format), [value, format]);
   const shown = useMemo(
@@ -152,11 +152,7 @@ function Value({ current }: { current: KeyValue }): VNode {
             {agoText(changed)}
           </Fact>
         )}
-        {writer && (
-          <Fact label="By" title={writer.time}>
-            {writer.name}
-          </Fact>
-        )}
+        {managers.length > 0 && <Fact label="Field managers">{managers.join(', ')}</Fact>}
         {created && (
           <Fact label="Created" title={clockText(created)}>
             {agoText(created)}
@@ -179,22 +175,26 @@ function Value({ current }: { current: KeyValue }): VNode {
       {value.length === 0 ? (
         <p class="quiet">The value is empty.</p>
       ) : (
-        <div class="value-view">
-          <div class="row">
-            {formats.map((one) => (
-              <Button key={one} aria-pressed={one === format} onClick={() => choose(one)}>
-                {FORMAT_NAMES[one]}
-              </Button>
-            ))}
-            <CopyButton label="Copy value" text={text} />
+        <SecretGuard key={modRevision} after={value}>
+          <div class="value-view">
+            <div class="row">
+              {formats.map((one) => (
+                <Button key={one} aria-pressed={one === format} onClick={() => choose(one)}>
+                  {FORMAT_NAMES[one]}
+                </Button>
+              ))}
+              <CopyButton label="Copy value" text={text} />
+            </div>
+            <Pre class={format}>
+              <Coloured text={shown} />
+            </Pre>
           </div>
-          <Pre class={format}>
-            <Coloured text={shown} />
-          </Pre>
-        </div>
-      )}
-      {!isWhole && text.length > FIRST_CHARACTERS && (
-        <Button onClick={() => setWhole(true)}>Show full value: {sizeText(value.length)}</Button>
+          {!isWhole && text.length > FIRST_CHARACTERS && (
+            <Button onClick={() => setWhole(true)}>
+              Show full value: {sizeText(value.length)}
+            </Button>
+          )}
+        </SecretGuard>
       )}
     </>
   );

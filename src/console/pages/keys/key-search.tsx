@@ -5,6 +5,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { type KeyValue, rangeOfPrefix } from '../../data/store.js';
 import { keyText, visible } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
+import { isSecret } from '../../format/value-text.js';
 import { useApp } from '../../ui/context.js';
 import { Button, ErrorText, Field } from '../../ui/controls.js';
 import { useTask } from '../../ui/hooks.js';
@@ -43,7 +44,8 @@ function matchOf({ key, value }: KeyValue, pattern: RegExp): Match[] {
   const inKey = excerptOf(keyText(key), pattern, Infinity);
   const inValue =
     value.length > 0 ? excerptOf(UTF8.decode(value), pattern, CONTEXT_CHARACTERS) : undefined;
-  return inKey || inValue ? [{ key, inKey, inValue }] : [];
+  if (!inKey && !inValue) return [];
+  return [{ key, inKey, inValue: inValue && !isSecret(value) ? inValue : undefined }];
 }
 
 function marked(excerpt: Excerpt): VNode {
