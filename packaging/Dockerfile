@@ -6,25 +6,26 @@
 
 ARG BASE=docker.io/library/node:24-slim
 
+# Only this stage may run commands, and its output must suit every architecture: the release runs it
+# once, and has no emulator.
 FROM ${BASE} AS build
 WORKDIR /build
 COPY . .
+# A new volume inherits the owner and mode of /var/lib/etcd. User 1000 and group 0 can write to it, so
+# root needs no capability.
 RUN npm ci --ignore-scripts --no-audit --no-fund \
   && node tools/build.mjs --bundles \
   && rm -r dist/bin/console dist/bin/*.map \
-  && mkdir -p /opt/etcd/dist \
-  && mv bin package.json LICENSE packaging/image/* /opt/etcd/ \
-  && mv dist/bin /opt/etcd/dist/ \
-  && chmod -R a+rX /opt/etcd \
+  && install -d /image/opt/etcd/dist /image/usr/local/bin /image/var/etcd /image/var/lib \
+  && mv bin package.json LICENSE packaging/image/* /image/opt/etcd/ \
+  && mv dist/bin /image/opt/etcd/dist/ \
+  && chmod -R a+rX /image \
+  && ln -s /opt/etcd/bin/etcd /opt/etcd/bin/etcdctl /opt/etcd/bin/etcdutl /image/usr/local/bin/ \
+  && install -d -m 770 -o 1000 -g 0 /image/var/lib/etcd \
   && rm -rf /build/*
 
 FROM ${BASE} AS root
-COPY --from=build /opt/etcd /opt/etcd
-# A new volume inherits this owner and mode. User 1000 and group 0 can write to it, so root needs no
-# capability.
-RUN ln -s /opt/etcd/bin/etcd /opt/etcd/bin/etcdctl /opt/etcd/bin/etcdutl /usr/local/bin/ \
-  && install -d /var/etcd \
-  && install -d -m 770 -o 1000 -g 0 /var/lib/etcd
+COPY --from=build /image/ /
 ENV ETCDTS_DATA_ROOT=/var/lib/etcd ETCDTS_HEALTH_SOCKET=true
 WORKDIR /var/lib/etcd
 VOLUME /var/lib/etcd

@@ -21,15 +21,18 @@ const POSTJECT = join(ROOT, 'node_modules', 'postject', 'dist', 'cli.js');
 /** The marker in a Node binary that postject flips to enable the injected script. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
-/** Returns the names of the files that it wrote to `output`. `node` is a path and a version. */
-export async function buildExecutables(node, output) {
-  if (!readFileSync(node.path).includes(FUSE))
-    throw new Error(`${node.path} cannot build executables; use a Node binary from nodejs.org`);
+/**
+ * Returns the names of the files that it wrote to `output`. `node` is a path and a version. `embedded`
+ * is the path of that version for the target's architecture; it is not run.
+ */
+export async function buildExecutables(node, output, embedded = node.path) {
+  if (!readFileSync(embedded).includes(FUSE))
+    throw new Error(`${embedded} cannot build executables; use a Node binary from nodejs.org`);
   const scratch = mkdtempSync(join(output, '.build-'));
   const names = [];
   try {
     for (const program of ['etcd', 'etcdctl', 'etcdutl']) {
-      const name = await buildExecutable(node.path, program, scratch);
+      const name = await buildExecutable(node.path, embedded, program, scratch);
       // Unlike a write, a rename can replace an executable that is running.
       renameSync(join(scratch, name), join(output, name));
       names.push(name);
@@ -66,11 +69,11 @@ async function buildBlob(node, name, scratch) {
   return join(scratch, config.output);
 }
 
-async function buildExecutable(node, name, scratch) {
+async function buildExecutable(node, embedded, name, scratch) {
   const fileName = process.platform === 'win32' ? `${name}.exe` : name;
   const path = join(scratch, fileName);
   const blob = await buildBlob(node, name, scratch);
-  copyFileSync(node, path);
+  copyFileSync(embedded, path);
   chmodSync(path, 0o755);
   if (process.platform === 'darwin') execFileSync('codesign', ['--remove-signature', path]);
   const args = [

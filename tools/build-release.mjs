@@ -1,8 +1,10 @@
 // `npm run release`: writes the npm packages, the executables, the Helm chart and their checksums.
 //
-//   node tools/build-release.mjs [--node PATH] [FOLDER]     default: dist/release
+//   node tools/build-release.mjs [--node PATH] [--all-platforms [--other-node PATH]] [FOLDER]
 //
-// The executables embed the Node that nodes.mjs pins, or the one that --node names.
+// FOLDER defaults to dist/release. The executables are for this machine, and embed the Node that
+// nodes.mjs pins, or the one that --node names. --all-platforms writes an archive of them for each of
+// linux/amd64 and linux/arm64 instead, and the image. --other-node is --node for the other architecture.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,6 +13,8 @@ import { parseArgs } from 'node:util';
 import { MANIFEST, ROOT } from './install.mjs';
 import { binOf, installNodes, RELEASE_VERSION } from './nodes.mjs';
 import { makeReady } from './ready.mjs';
+import { packImage, requireBuildah } from './release/image.mjs';
+import { linuxNodes } from './release/linux-nodes.mjs';
 
 const { version } = MANIFEST;
 const fromCaller = (path) => resolve(process.env.INIT_CWD ?? '.', path);
@@ -56,6 +60,25 @@ function packPackages(output) {
   return [`etcd-ts-${version}.tgz`, `etcd-ts-client-${version}.tgz`];
 }
 
+async function packExecutables(node, { arch, path }, output) {
+  const folder = `etcd-ts-${version}-linux-${arch}`;
+  const staging = mkdtempSync(join(output, '.executables-'));
+  try {
+    mkdirSync(join(staging, folder));
+    await buildExecutables(node, join(staging, folder), path);
+    const args = ['-czf', `../${folder}.tar.gz`, '--owner=0', '--group=0', folder];
+    execFileSync('tar', args, { cwd: staging });
+  } finally {
+    rmSync(staging, { recursive: true });
+  }
+  return `${folder}.tar.gz`;
+}
+
+/** The module imports esbuild, which a fresh clone has only after makeReady. */
+async function buildExecutables(...args) {
+  return (await import('./build-executables.mjs')).buildExecutables(...args);
+}
+
 function writeChecksums(output, names) {
   const sumOf = (name) =>
     createHash('sha256')
@@ -66,19 +89,28 @@ function writeChecksums(output, names) {
 }
 
 try {
-  const options = { node: { type: 'string' } };
+  const options = {
+    node: { type: 'string' },
+    'all-platforms': { type: 'boolean' },
+    'other-node': { type: 'string' },
+  };
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const output = fromCaller(positionals[0] ?? join(ROOT, 'dist', 'release'));
+  const { 'all-platforms': isForAll, 'other-node': other } = values;
+  if (other !== undefined && !isForAll) throw new Error('--other-node needs --all-platforms');
+  if (isForAll) requireBuildah();
   const node = await nodeToEmbed(values.node);
+  const targets = isForAll ? await linuxNodes(node, other && fromCaller(other)) : [];
   makeReady();
-  // It imports esbuild, which a fresh clone has only now.
-  const { buildExecutables } = await import('./build-executables.mjs');
   mkdirSync(output, { recursive: true });
-  const names = [
-    ...packPackages(output),
-    packChart(output),
-    ...(await buildExecutables(node, output)),
-  ];
+  const names = [...packPackages(output), packChart(output)];
+  if (isForAll) {
+    const architectures = targets.map(({ arch }) => arch);
+    names.push(packImage(architectures, output));
+    for (const target of targets) names.push(await packExecutables(node, target, output));
+  } else {
+    names.push(...(await buildExecutables(node, output)));
+  }
   writeChecksums(output, names);
   for (const name of [...names, 'SHA256SUMS']) console.log(join(output, name));
 } catch (error) {
