@@ -1,0 +1,165 @@
+// A release step: publishes a release to a local registry as the release workflow does, and runs its
+// image and chart on a real kubelet. Usage, as root: node dist/test/interop/release/kubelet.js RELEASE_FOLDER
+
+import assert from 'node:assert/strict';
+import { cpSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+import { findCondaProgram } from '../../harness/conda-programs.js';
+import { eventually } from '../../harness/eventually.js';
+import { MANIFEST } from '../../harness/installed-package.js';
+import { findOracles, ROOT } from '../../harness/oracles.js';
+import { outputOf } from '../../harness/program-output.js';
+import { ETCD_MANIFEST, GO_TAG, KUBECONFIG, kubectl, startNode } from './kubernetes-node.js';
+import { enterNode, NODE_NAME } from './node-namespaces.js';
+import { type Buildah, startRegistry, useOwnBuildah } from './registry.js';
+
+const release = resolve(process.argv[2] ?? assert.fail('name the folder of the release'));
+const { version } = MANIFEST;
+// Everything is installed first, because the node has no network.
+const go = findOracles() ?? assert.fail('Go is needed to build Go etcd');
+const HELM = findCondaProgram('helm', 'kubernetes-helm=4.2.0') ?? assert.fail('Helm is missing');
+const folder = await enterNode();
+
+const ETCD_POD = `--namespace=kube-system etcd-${NODE_NAME}`;
+const PKI = '/etc/kubernetes/pki/etcd';
+const ETCD_TLS = `--cacert=${PKI}/ca.crt --cert=${PKI}/server.crt --key=${PKI}/server.key`;
+const HELM_ENV = { HOME: folder, PATH: `${dirname(HELM)}:${process.env.PATH}`, KUBECONFIG };
+
+/** Pushes an image that has only these programs and their libraries. */
+function pushImage(
+  buildah: Buildah,
+  name: string,
+  programs: readonly string[],
+  ...config: readonly string[]
+): void {
+  const container = buildah('from', 'scratch');
+  const rootfs = buildah('mount', container);
+  for (const library of outputOf('ldd', programs).match(/\/\S+(?= \(0x)/g) ?? [])
+    cpSync(realpathSync(library), join(rootfs, library));
+  for (const program of programs) cpSync(program, join(rootfs, 'usr/local/bin', basename(program)));
+  buildah('config', '--env=PATH=/usr/local/bin', ...config, container);
+  buildah('commit', '--rm', container, `docker://${name}`);
+}
+
+/** Returns the name of the repository. */
+function publish(registry: string): string {
+  const { jobs } = parse(readFileSync(join(ROOT, '.github/workflows/release.yml'), 'utf8'));
+  const step = jobs.publish.steps.find(({ name }) => name === 'Push the image and the chart');
+  const env = {
+    ...process.env,
+    ...HELM_ENV,
+    REGISTRY: registry,
+    GITHUB_REPOSITORY: 'Owner/etcd-ts',
+    GITHUB_REF_NAME: `v${version}`,
+    RUNNER_TEMP: folder,
+  };
+  outputOf('bash', ['-ec', step.run], { cwd: release, env });
+  return `${registry}/owner/etcd-ts`;
+}
+
+function helm(args: string): string {
+  return outputOf(HELM, args.split(' '), { env: { ...process.env, ...HELM_ENV } });
+}
+
+/** Changes only the image in kubeadm's manifest, and waits until the new pod is ready. */
+async function switchStaticPod(image: string): Promise<void> {
+  const manifest = readFileSync(ETCD_MANIFEST, 'utf8').replace(/image: .*/, `image: ${image}`);
+  // The kubelet would also run a temporary file in its own folder.
+  writeFileSync('/etc/kubernetes/etcd.yaml', manifest);
+  renameSync('/etc/kubernetes/etcd.yaml', ETCD_MANIFEST);
+  // Two waits, because each can take a minute: the kubelet's requests hang while etcd is down.
+  const containers = () => outputOf('ctr', ['--namespace=k8s.io', 'containers', 'list']);
+  await eventually(() => assert.ok(containers().includes(`${image} `), containers()), 1000);
+  await eventually(() => {
+    const { spec, status } = JSON.parse(kubectl(`get pod ${ETCD_POD} --output=json`));
+    const [{ ready, restartCount, image: running }] = status.containerStatuses;
+    assert.deepEqual(
+      [spec.containers[0].image, running, ready, restartCount],
+      [image, image, true, 0],
+    );
+  }, 1000);
+}
+
+/** In place of a storage driver. The kubelet applies `fsGroup` to a local volume. */
+function createVolume(name: string): void {
+  const path = `/var/lib/volumes/${name}`;
+  mkdirSync(path, { recursive: true });
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [NODE_NAME] }];
+  const spec = {
+    capacity: { storage: '8Gi' },
+    accessModes: ['ReadWriteOnce'],
+    local: { path },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+  };
+  kubectl('create -f -', { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec });
+}
+
+test('on a kubelet', async (t) => {
+  const registry = await startRegistry(t, folder);
+  const repository = publish(registry);
+  const buildah = useOwnBuildah(t, folder);
+  pushImage(
+    buildah,
+    `${registry}/pause:latest`,
+    ['/bin/sleep'],
+    '--entrypoint=["sleep","infinity"]',
+  );
+  pushImage(buildah, `${registry}/etcd:${GO_TAG}`, [go.etcd, go.etcdctl]);
+  await startNode(t, registry);
+
+  await t.test("kubeadm's static pod switches from Go etcd, back, and again", async () => {
+    const ours = `${repository}:${version}`;
+    const names: string[] = [];
+    for (const image of [`${registry}/etcd:${GO_TAG}`, ours, `${registry}/etcd:${GO_TAG}`, ours]) {
+      await switchStaticPod(image);
+      const about = kubectl(`exec ${ETCD_POD} -- etcd --version`);
+      assert.equal(about.includes(`etcd-ts Release: ${version}`), image === ours);
+      names.push(`step-${names.length}`);
+      kubectl(`create configmap ${names.at(-1)}`);
+      // From etcd itself, because the API server has a cache.
+      const prefix = '/registry/configmaps/default/step-';
+      const keys = kubectl(
+        `exec ${ETCD_POD} -- etcdctl ${ETCD_TLS} get --prefix --keys-only ${prefix}`,
+      );
+      assert.deepEqual(keys.match(/step-\d+/g), names);
+    }
+  });
+
+  await t.test(
+    "the chart's pods form a cluster, and keep it through a rolling update",
+    async () => {
+      const inChart = (args: string): string => kubectl(`--namespace=chart ${args}`);
+      const assertHealthy = async (pods: readonly string[]): Promise<void> => {
+        for (const name of ['db', 'db-replica'])
+          inChart(`rollout status statefulset/${name} --timeout=6m`);
+        for (const pod of pods)
+          assert.equal(inChart(`exec ${pod} -- etcdctl get a --print-value-only`), 'b');
+        assert.equal(inChart('exec db-0 -- etcdctl member list').split('\n').length, pods.length);
+        await eventually(() => inChart('exec db-0 -- etcdctl doctor'), 1000);
+      };
+      const pods = ['db-0', 'db-1', 'db-2', 'db-replica-0'];
+      const uids = (): string[] =>
+        inChart('get pods --output=jsonpath={..metadata.uid}').split(' ');
+      for (const pod of pods) createVolume(pod);
+      kubectl('create namespace chart');
+      kubectl('label namespace chart pod-security.kubernetes.io/enforce=restricted');
+      const chart = `db oci://${repository}/charts/etcd-ts --version=${version} --namespace=chart`;
+      const values = [
+        `image.repository=${repository}`,
+        'voters.antiAffinity=preferred,voters.cpu=100m,voters.memoryMiB=512',
+        'replicas.count=1,replicas.cpu=100m,replicas.memoryMiB=512',
+      ];
+      helm(`install ${chart} --set=${values.join()}`);
+      inChart('rollout status statefulset/db --timeout=6m');
+      assert.equal(inChart('exec db-0 -- etcdctl put a b'), 'OK');
+      await assertHealthy(pods);
+
+      const before = uids();
+      helm(`upgrade ${chart} --reuse-values --set=autoReclaim=true`);
+      await assertHealthy(pods);
+      assert.equal(new Set([...before, ...uids()]).size, 2 * pods.length);
+    },
+  );
+});
