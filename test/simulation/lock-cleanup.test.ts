@@ -164,3 +164,29 @@ scenario(
     });
   },
 );
+
+for (const [ending, values] of Object.entries({ proclaim: ['proclaimed'], resign: [] }))
+  scenario(`a late Campaign whose HTTP client has left undoes no ${ending}`, 3, async (cluster) => {
+    const near = clientOf(cluster, cluster.leader());
+    const lease = await leaseOf(near);
+    const { leader } = await SERVICES.Campaign(near, lease);
+    await near.rpc.election[ending]({ leader, ...(values[0] && { value: values[0] }) });
+    // A member that was paused reads the request and the end of its connection together.
+    const body = JSON.stringify({ name: btoa('job'), lease: String(lease), value: btoa('v') });
+    const request = `POST /v3/election/campaign HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+    const address = { kind: 'tcp', host: cluster.follower().name, port: 2379 };
+    shapeLinks(cluster, cluster.follower(), { delayUs: 50_000 });
+    let response = '';
+    cluster.newHost('curl').network.connect(address, { timeoutMs: 1000 }, (_, connection) => {
+      const onData = (bytes) => {
+        response += Buffer.from(bytes);
+      };
+      connection.start({ onData, onEnd() {}, onDrain() {}, onClose() {} });
+      connection.write([Buffer.from(request)]);
+      connection.end();
+    });
+    await cluster.sleep(3000);
+    const found = (await keysOf(near)).map(({ value }) => Buffer.from(value).toString());
+    assert.deepEqual(found, values);
+    assert.match(response, /context canceled/);
+  });

@@ -63,7 +63,7 @@ class Waiting {
     const line = { prefix: `${name}/`, lease, value, replacesValue, call: NO_OPTIONS };
     this.place = new PlaceInLine(
       port,
-      { ...line, isInProcess: true },
+      { ...line, isInProcess: true, isAbandoned: () => call.isAbandoned?.() === true },
       {
         onWait: () => {
           if (request.lease === 0n) this.keepAlive();

@@ -54,6 +54,7 @@ const ASCEND = 1;
 const DESCEND = 2;
 
 const OK: GrpcStatus = { code: Code.ok, message: '' };
+const CANCELED: GrpcStatus = { code: Code.canceled, message: 'context canceled' };
 const EXPIRED: ClientStatus = {
   code: Code.unknown,
   reason: 'lockLost',
@@ -77,6 +78,8 @@ export interface LineOptions {
    * read: a holder has often left by then, and Go etcd takes up to 100 ms to serve a watch from the past.
    */
   readonly isInProcess?: boolean;
+  /** The caller may have left, although its call is still open. It then neither wins nor takes over a key. */
+  readonly isAbandoned?: () => boolean;
 }
 
 export interface Place {
@@ -251,6 +254,7 @@ export class PlaceInLine {
       this.remove();
       return;
     }
+    if (this.endIfAbandoned()) return;
     if (isInProcess && before !== undefined) {
       this.takeOver(before);
       return;
@@ -379,9 +383,15 @@ export class PlaceInLine {
   }
 
   private onHead(own: KeyValue, header: ResponseHeader | undefined): void {
+    if (this.endIfAbandoned()) return;
     this.hasReachedHead = true;
     if (this.options.isInProcess && own.modRevision !== this.ownedRevision) this.takeOver(own);
     else this.win(header);
+  }
+
+  private endIfAbandoned(): boolean {
+    if (this.options.isAbandoned?.()) this.end(CANCELED, undefined);
+    return this.isOver;
   }
 
   private win(won: ResponseHeader | undefined): void {
