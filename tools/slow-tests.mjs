@@ -90,6 +90,7 @@ const EXTENDED_TESTS = new Set([
   'test/e2e/programs/every-command',
   'test/interop/clients/client-suite',
   'test/interop/deployment/backup-s3',
+  'test/interop/deployment/helm/helm-auth',
   'test/interop/deployment/helm/helm-cluster',
   'test/interop/etcd/certificate-chains',
   'test/interop/etcd/commands/etcdctl-cluster',

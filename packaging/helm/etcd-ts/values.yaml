@@ -59,7 +59,9 @@ tls:
   crlSecret: ''
 
 auth:
-  # A secret with the username and password of a root user, which new members need once auth is enabled.
+  # A secret whose entry "password" is root's password. A new cluster enables authentication with it.
+  rootSecret: ''
+  # A secret with the username and password of a root user, with which new members join. Defaults to root and rootSecret.
   joinSecret: ''
 
 backup:

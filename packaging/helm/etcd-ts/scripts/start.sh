@@ -4,12 +4,22 @@ case ",$REPLACE_VOTERS," in
   *",$ordinal,"*) replace=true ;;
   *) replace=false ;;
 esac
-if [ "$ROLE" = replica ]; then
-  replace=true
-elif [ "$replace" = false ] && [ "$ordinal" -lt "$INITIAL_VOTERS" ]; then
+[ "$ROLE" = voter ] || replace=true
+
+# This file exists from the bootstrap of a cluster with auth.rootSecret until authentication is enabled.
+auth_pending=/var/lib/etcd/auth-pending
+[ -e /var/lib/etcd/data/member ] && [ "${CHART_ROOT_PASSWORD+set}" ] || rm -f "$auth_pending"
+
+if [ "$replace" = false ] && [ "$ordinal" -lt "$INITIAL_VOTERS" ]; then
   unset ETCD_JOIN_USER ETCD_JOIN_PASSWORD ETCD_JOIN_CACERT ETCD_JOIN_CERT ETCD_JOIN_KEY
   # Not a flag, because image.tag may name a release that lacks it.
   export ETCD_INITIAL_CLUSTER_WAIT=true
-  exec etcd --initial-cluster="$INITIAL_CLUSTER" "$@"
+  set -- --initial-cluster="$INITIAL_CLUSTER" "$@"
+  if [ ! -e /var/lib/etcd/data/member ] && [ "${CHART_ROOT_PASSWORD+set}" ]; then
+    : > "$auth_pending"
+  fi
+else
+  set -- --join="$JOIN_ENDPOINTS" --join-replace="$replace" "$@"
 fi
-exec etcd --join="$JOIN_ENDPOINTS" --join-replace="$replace" "$@"
+[ ! -e "$auth_pending" ] || enable_auth "$@"
+exec etcd "$@"

@@ -63,6 +63,18 @@ env:
         key: {{ $key }}
   {{- end }}
   {{- end }}
+  {{- with $values.auth.rootSecret }}
+  {{- $password := dict "secretKeyRef" (dict "name" . "key" "password") | toJson }}
+  # Not ETCD_ROOT_PASSWORD, because etcd logs the values of unknown ETCD_ variables.
+  - name: CHART_ROOT_PASSWORD
+    valueFrom: {{ $password }}
+  {{- if not $values.auth.joinSecret }}
+  - name: ETCD_JOIN_USER
+    value: root
+  - name: ETCD_JOIN_PASSWORD
+    valueFrom: {{ $password }}
+  {{- end }}
+  {{- end }}
 # No CPU limit: throttling delays heartbeats.
 resources:
   requests:

@@ -157,6 +157,13 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
     {{- fail (printf "podLabels cannot set app.kubernetes.io/%s, by which the chart selects its pods" .) }}
   {{- end }}
 {{- end }}
+{{- with .Values.auth.rootSecret }}
+  {{- /* The secret may be created later, and `helm template` finds none. The pods check it too. */}}
+  {{- $secret := lookup "v1" "Secret" $.Release.Namespace . }}
+  {{- if and $secret (not (dig "data" "password" "" $secret)) }}
+    {{- fail (printf "the entry \"password\" of the secret %s is missing or empty: auth.rootSecret needs root's password there" .) }}
+  {{- end }}
+{{- end }}
 {{- $restore := .Values.restore | default dict }}
 {{- if $restore.enabled }}
   {{- $url := $restore.url | default .Values.backup.url | required "restore.enabled requires restore.url or backup.url" }}

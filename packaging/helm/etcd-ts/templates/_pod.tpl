@@ -80,7 +80,11 @@ spec:
       command:
         - /bin/sh
         - -euc
-        - | {{- $.Files.Get "scripts/start.sh" | trim | nindent 10 }}
+        - |
+          {{- if $values.auth.rootSecret }}
+          {{- $.Files.Get "scripts/enable-auth.sh" | trim | nindent 10 }}
+          {{- end }}
+          {{- $.Files.Get "scripts/start.sh" | trim | nindent 10 }}
         - start
       args:
         - --name=$(POD_NAME)

@@ -332,6 +332,55 @@ function scrapeConfigOf({ podMetricsEndpoints: [{ relabelings }] }: Manifest): M
   };
 }
 
+test("root's password reaches the pods only by reference", { skip }, async () => {
+  const credentials = async (values: string) => {
+    const { env } = (await voters(values)).template.spec.containers[0];
+    return env
+      .filter(({ name }) => /USER|PASSWORD/.test(name))
+      .map(({ name, value, valueFrom }) => `${name}=${value ?? valueFrom.secretKeyRef.name}`);
+  };
+  assert.deepEqual(await credentials('auth.rootSecret=a'), [
+    'CHART_ROOT_PASSWORD=a',
+    'ETCD_JOIN_USER=root',
+    'ETCD_JOIN_PASSWORD=a',
+  ]);
+  assert.deepEqual(await credentials('auth.rootSecret=a,auth.joinSecret=b'), [
+    'ETCD_JOIN_PASSWORD=b',
+    'ETCD_JOIN_USER=b',
+    'CHART_ROOT_PASSWORD=a',
+  ]);
+});
+
+test("etcdctl in a pod sends root's password only to that pod, and not as an argument", () => {
+  const script = readFileSync(join(CHART, 'scripts/etcdctl.sh'), 'utf8').replace(
+    'exec /usr/local/bin/etcdctl',
+    'echo "$ETCDCTL_PASSWORD"',
+  );
+  const call = (args: string[], env = {}) =>
+    execFileSync('/bin/sh', ['-c', script, 'etcdctl', ...args], {
+      env: { CHART_ROOT_PASSWORD: 'secret', ...env },
+    }).toString();
+  assert.equal(call(['get', '--', '--user']), 'secret get -- --user\n');
+  for (const flag of ['--endpoints=a', '-da', '--user', '--cert', '--auth-jwt-token=a']) {
+    assert.doesNotMatch(call(['get', flag]), /secret/);
+  }
+  for (const name of ['ETCDCTL_ENDPOINTS', 'ETCDCTL_USER']) {
+    assert.doesNotMatch(call(['get'], { [name]: 'a' }), /secret/);
+  }
+});
+
+test('the page on Bitnami names only values that the chart has', () => {
+  const page = readFileSync(join(ROOT, 'docs/deploying/BITNAMI.md'), 'utf8');
+  const values = parse(readFileSync(join(CHART, 'values.yaml'), 'utf8'));
+  const ours = page.match(/^\|.*/gm).map((row) => row.split('|')[2]);
+  const names = ours.join().match(/(?<=`)[a-z][\w.]*(?=`)/g);
+  assert.ok(names.length > 20);
+  for (const name of names) {
+    const value = name.split('.').reduce((parent, key) => parent?.[key], values);
+    assert.notEqual(value, undefined, name);
+  }
+});
+
 test('a CRL secret is mounted, and applies to each port with TLS', { skip }, async () => {
   const flags = async (values) => {
     const text = JSON.stringify(await voters(values));

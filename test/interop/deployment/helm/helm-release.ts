@@ -8,7 +8,9 @@ import type { Manifest, RunningPod } from './running-pod.js';
 
 export class Release {
   readonly domain: string;
-  private readonly cluster: KubernetesCluster;
+  readonly cluster: KubernetesCluster;
+  /** The flags that select the namespace in helm and kubectl. */
+  readonly target: readonly string[];
   private readonly namespace: string;
 
   /** The namespace enforces the restricted Pod Security Standard. */
@@ -23,6 +25,7 @@ export class Release {
   private constructor(cluster: KubernetesCluster, namespace: string) {
     this.cluster = cluster;
     this.namespace = namespace;
+    this.target = [`--kubeconfig=${cluster.kubeconfig}`, `--namespace=${namespace}`];
     this.domain = `db-members.${namespace}.svc.cluster.local`;
   }
 
@@ -32,8 +35,7 @@ export class Release {
   }
 
   helm(args: readonly string[], values: readonly string[] = []): Promise<string> {
-    const target = [`--kubeconfig=${this.cluster.kubeconfig}`, `--namespace=${this.namespace}`];
-    return helm([...args, ...target], values);
+    return helm([...args, ...this.target], values);
   }
 
   install(chart: string, ...values: readonly string[]): Promise<string> {

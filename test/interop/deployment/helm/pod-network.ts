@@ -65,6 +65,11 @@ export class PodNetwork {
     return { address, path, remove };
   }
 
+  /** Gives a name to a server that listens on the node's address. */
+  addNodeService(name: string): void {
+    this.records.set(name, NODE_ADDRESS);
+  }
+
   /** Whether a query would return something other than the pod's address. */
   isStale(name: string): boolean {
     const cached = this.cache.get(name);
