@@ -71,6 +71,21 @@ const BUILTINS_WITHOUT_REQUIRE = {
   },
 };
 
+/**
+ * The proxy agents import this optional package only for Negotiate authentication, which the S3 driver
+ * does not turn on. An application's bundler would warn that it is missing.
+ */
+const WITHOUT_KERBEROS = {
+  name: 'without-kerberos',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^kerberos$/ }, ({ path }) => ({ path, namespace: 'absent' }));
+    onLoad({ filter: /^/, namespace: 'absent' }, () => ({
+      contents: "throw new Error('kerberos is not bundled');",
+    }));
+  },
+};
+
+const TEXT_CODECS = 'tools/bundles/text-codecs.mjs';
 const INLINED_FILES = separateBundle(/\/inlined-files\.js$/, './inlined-files.cjs');
 const YAML = separateBundle(/^yaml$/, './yaml.cjs');
 const RECORD_YAML = separateBundle(/\/record-yaml\.js$/, './record-yaml.cjs');
@@ -152,7 +167,7 @@ async function settingsOf(name) {
         platform: 'neutral',
         target: 'es2022',
         minify: true,
-        inject: ['tools/web-buffer.mjs'],
+        inject: ['tools/web-buffer.mjs', TEXT_CODECS],
         plugins: [WEB_MESSAGES],
       };
     case 's3-driver.cjs':
@@ -161,9 +176,10 @@ async function settingsOf(name) {
         mainFields: ['module', 'main'],
         minify: true,
         keepNames: true,
-        plugins: [BUILTINS_WITHOUT_REQUIRE],
+        plugins: [BUILTINS_WITHOUT_REQUIRE, WITHOUT_KERBEROS],
       };
     case 'client.cjs':
+      return { inject: [TEXT_CODECS], plugins: [BUILTINS_WITHOUT_REQUIRE] };
     case 'raft.cjs':
       return { plugins: [BUILTINS_WITHOUT_REQUIRE] };
     default:

@@ -16,7 +16,10 @@ const CLIENT = {
   ...{ version, license, type, engines, main, types },
   typesVersions: { '*': { client: typesVersions['*'].client, web: typesVersions['*'].web } },
   exports: Object.fromEntries(
-    ['.', './client', './web', './package.json'].map((name) => [name, exports[name]]),
+    ['.', './client', './web', './messages/*', './package.json'].map((name) => [
+      name,
+      exports[name],
+    ]),
   ),
 };
 const output = resolve(process.argv[2]);
@@ -53,7 +56,7 @@ function targetsOf(entry) {
 }
 
 function stageClient(folder) {
-  const targets = [...new Set(targetsOf(CLIENT.exports))];
+  const targets = [...new Set(targetsOf(CLIENT.exports))].filter((path) => !path.includes('*'));
   const bundles = targets.filter((path) => /\.[cm]js$/.test(path));
   const entries = targets.filter((path) => /\.d\.m?ts$/.test(path));
   const declarations = [...reachableDeclarations(ROOT, entries), 'dist/types/package.json'];

@@ -44,6 +44,8 @@ if (status !== 0) {
 /** Below TYPES and DECLARED alike. */
 const entries = Object.values(MANIFEST.exports)
   .flatMap(({ types }) => types ?? [])
+  // The message types are reachable from the client's.
+  .filter((path) => !path.includes('*'))
   .map((path) => relative(TYPES, join(ROOT, path)));
 for (const name of new Set(entries)) {
   const path = join(DECLARED, name);

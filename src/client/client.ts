@@ -52,6 +52,7 @@ import { Auth, Roles, Users } from './admin/auth-admin.js';
 import { Alarms, Members, Snapshots } from './admin/cluster-admin.js';
 import { withDiagnostics } from './transport/diagnostics.js';
 import { memberEndpoints, srvEndpoints } from './transport/endpoint-discovery.js';
+import { ProcessHold } from './transport/process-hold.js';
 import { backoffMs } from './calls/transient.js';
 import { sleep } from './calls/waits.js';
 
@@ -198,6 +199,7 @@ const CLIENT_CHECKS: Checks = {
 export class Client extends Scope {
   private readonly tls: TlsSource;
   private readonly connection: ClientPort;
+  private readonly hold: ProcessHold | undefined;
   private readonly closed = new AbortController();
   private current: readonly Endpoint[];
   readonly auth: Auth;
@@ -220,15 +222,16 @@ export class Client extends Scope {
     const { certsDir } = options;
     const tls = certsDir === undefined ? options.tls : new CertsDirectory(certsDir, options.tls);
     const endpoints = initialEndpoints(options, tls);
-    const connection = options.port ?? connectionOf(options, endpoints);
+    const { connection, hold } = transportOf(options, endpoints);
     const caller = new Caller(
-      withDiagnostics(connection),
+      withDiagnostics(hold?.track(connection) ?? connection),
       options.timeoutMs ?? CLIENT_TIMEOUT_MS,
       options.monotonicReads,
     );
     super(caller, new KeySpace(''));
     this.tls = tls;
     this.connection = connection;
+    this.hold = hold;
     const services = Object.entries(METHOD_TABLES).map(([service, table]) => [
       service,
       caller.callsOf(checkedMethods(table)),
@@ -272,6 +275,8 @@ export class Client extends Scope {
     const { discoverySrv, discoverySrvName, autoSyncIntervalMs = 0 } = options;
     const { tls } = this;
     const { signal } = this.closed;
+    // These pauses do not keep the process alive after `unref`.
+    const background = new Caller(connection, CLIENT_TIMEOUT_MS);
     const resolve = async (): Promise<void> => {
       if (discoverySrv === undefined) return;
       await srvEndpoints(connection.host.network, discoverySrv, discoverySrvName, tls !== undefined)
@@ -279,11 +284,11 @@ export class Client extends Scope {
         .catch((error) => connection.reportDiscoveryFailure(error));
     };
     for (let failures = 0; this.current.length === 0; failures++) {
-      if (failures > 0) await sleep(this.caller, backoffMs(failures), signal);
+      if (failures > 0) await sleep(background, backoffMs(failures), signal);
       await resolve();
     }
     while (autoSyncIntervalMs > 0) {
-      await sleep(this.caller, autoSyncIntervalMs, signal);
+      await sleep(background, autoSyncIntervalMs, signal);
       await this.syncEndpoints().catch(resolve);
     }
   }
@@ -303,6 +308,21 @@ export class Client extends Scope {
     const parsed = endpointsOf(endpoints, this.tls);
     this.connection.setEndpoints(parsed);
     this.current = parsed;
+  }
+
+  /**
+   * Lets the process exit while no call, watch or session is open. It has no effect on the client of an
+   * embedded server, which follows the server's `unref`.
+   */
+  unref(): this {
+    this.hold?.setReferenced(false);
+    return this;
+  }
+
+  /** Undoes `unref`: an open connection keeps the process alive until `close`. */
+  ref(): this {
+    this.hold?.setReferenced(true);
+    return this;
   }
 
   /** Ends every call and connection; calls under way are rejected with Canceled. */
@@ -330,9 +350,27 @@ function initialEndpoints(
   return rejectArgument('options.endpoints', 'omitted with discoverySrv', endpoints);
 }
 
-function connectionOf(options: ClientOptions, endpoints: readonly Endpoint[]): Connection {
+/** Only a client with a host of its own decides whether that keeps the process alive. */
+function transportOf(
+  options: ClientOptions,
+  endpoints: readonly Endpoint[],
+): { connection: ClientPort; hold?: ProcessHold } {
+  if (options.port !== undefined) return { connection: options.port };
+  if (options.host !== undefined) {
+    return { connection: connectionOf(options.host, options, endpoints) };
+  }
+  const host = createNodeHost({ onFatal: rethrow });
+  const hold = new ProcessHold((isOn) => host.keepAlive(isOn));
+  return { connection: connectionOf(host, options, endpoints), hold };
+}
+
+function connectionOf(
+  host: ClientHost,
+  options: ClientOptions,
+  endpoints: readonly Endpoint[],
+): Connection {
   return new Connection({
-    host: options.host ?? createNodeHost({ onFatal: rethrow }),
+    host,
     endpoints,
     onConnection: (message) => connectionChannel.publish(message),
     connectTimeoutMs: connectTimeoutOf(options.connectTimeoutMs),

@@ -3,6 +3,7 @@
 // A member that fails does nothing more itself, for nobody may be answered after a fault. Its host
 // is closed under it, and lets go of what it had open; so ends also one that is killed.
 
+import { isError } from '../base/is-error.js';
 import type { Logger } from '../base/log.js';
 import type { Address, Disk, Host } from '../host/host.js';
 import { createNodeHost, type NodeHost } from '../host/node/node-host.js';
@@ -150,7 +151,7 @@ export class Life {
   }
 
   private crash(thrown: unknown): void {
-    const error = thrown instanceof Error ? thrown : new Error(String(thrown));
+    const error = isError(thrown) ? thrown : new Error(String(thrown));
     if (this.member === undefined) this.fail(error);
     else this.member.crash(error);
   }

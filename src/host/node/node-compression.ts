@@ -2,6 +2,7 @@
 // while inflating, so that a small message cannot grow into gigabytes.
 
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { isError } from '../../base/is-error.js';
 import type { Compression, GunzipFailure } from '../host.js';
 import { viewOf } from './node-crypto.js';
 
@@ -27,10 +28,10 @@ const FAILURES: readonly (readonly [RegExp, GunzipFailure])[] = [
 
 function failureOf(error: unknown): GunzipFailure {
   if (isTooLarge(error)) return 'too-large';
-  const words = error instanceof Error ? error.message : '';
+  const words = isError(error) ? error.message : '';
   return FAILURES.find(([pattern]) => pattern.test(words))?.[1] ?? 'corrupt';
 }
 
 function isTooLarge(error: unknown): boolean {
-  return error instanceof RangeError && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE';
+  return isError(error) && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE';
 }

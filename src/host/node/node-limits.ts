@@ -3,6 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { isError } from '../../base/is-error.js';
 import type { HostLimits } from '../host.js';
 import { cgroupMemoryLimitBytes } from './cgroup-memory.js';
 import { socketsOpen } from './socket-count.js';
@@ -71,7 +72,7 @@ function readText(path: string): string {
   try {
     return readFileSync(path, 'latin1');
   } catch (error) {
-    if (error instanceof Error) return '';
+    if (isError(error)) return '';
     throw error;
   }
 }

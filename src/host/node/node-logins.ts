@@ -1,6 +1,7 @@
 // The host's part of SCRAM and OIDC logins. `jose` is loaded with the first ID token.
 
 import type { createLocalJWKSet, JWK } from 'jose';
+import { isError } from '../../base/is-error.js';
 import type { IdTokenResult, IdTokenRules, Logins } from '../host.js';
 import { deriveKey } from './node-crypto.js';
 import { loadKeys } from './oidc-keys.js';
@@ -26,7 +27,7 @@ export function createNodeLogins(enter: (run: () => void) => void): Logins {
 
 function reasonOf(error: unknown): string {
   const { message, cause } = error as Error;
-  return cause instanceof Error ? `${message}: ${cause.message}` : message;
+  return isError(cause) ? `${message}: ${cause.message}` : message;
 }
 
 /** Keeps the last keys while the provider is down, which jose's remote key set does not. */

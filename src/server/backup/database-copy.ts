@@ -4,6 +4,7 @@
 // It is an error boundary. The file may be damaged in ways that break the store's invariants, and that
 // must fail the current operation instead of the process. One operation runs at a time.
 
+import { isError } from '../../base/is-error.js';
 import { createTokens } from '../../auth/token-options.js';
 import type { Tokens } from '../../auth/tokens.js';
 import { AssertionError, assert, fail } from '../../base/assert.js';
@@ -143,7 +144,7 @@ export class DatabaseCopy {
     try {
       step();
     } catch (error) {
-      if (!(error instanceof Error)) throw error;
+      if (!isError(error)) throw error;
       this.stopWith(error);
     }
   }

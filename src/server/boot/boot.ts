@@ -6,6 +6,7 @@
 // the others are (bootstrap.ts). That, and the wait for the lock, a signal can end.
 // Source of order and words: etcd server/etcdserver/bootstrap.go.
 
+import { isError } from '../../base/is-error.js';
 import { createTokens } from '../../auth/token-options.js';
 import type { Tokens } from '../../auth/tokens.js';
 import { assert } from '../../base/assert.js';
@@ -458,7 +459,7 @@ class Boot {
       readOlder: (from, to, done) =>
         wal.readEntries({ from, to, bytesMax: RAFT_LOG_READ_BYTES }, (error, entries) => {
           if (error === undefined) done(entries);
-          else onFatal(error instanceof Error ? error : new DataDamage('log', error.message));
+          else onFatal(isError(error) ? error : new DataDamage('log', error.message));
         }),
       onLoaded: onLogLoaded,
     });

@@ -1,5 +1,6 @@
 // The discovery service over our own client: the few calls that founders make there.
 
+import { isError } from '../../base/is-error.js';
 import { fromUtf8, utf8 } from '../../base/bytes.js';
 import { namingPair } from '../../rpc/tls/tls-files.js';
 import { encryptedKeyError } from '../../base/pem.js';
@@ -70,7 +71,7 @@ export function openConnection(
 /** Includes the connection error if no endpoint was reachable. */
 export function failureText(connection: Connection, status: GrpcStatus): string {
   const { message, cause } = connection.errorOf(status);
-  return cause instanceof Error ? `${message} (${cause.message})` : message;
+  return isError(cause) ? `${message} (${cause.message})` : message;
 }
 
 class EtcdRegistry implements Registry {

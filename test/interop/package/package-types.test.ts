@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { emptyProject, npmInstall, run, tarball } from '../../harness/installed-package.js';
+import { METHOD_TABLES } from '../../../src/wire/gen/methods.js';
 import { ROOT } from '../../harness/oracles.js';
 
 const MODULES = join(ROOT, 'node_modules');
@@ -56,6 +57,21 @@ export async function main(client: Client): Promise<string | undefined> {
 }
 `;
 
+/** With `declaration`, the compiler must be able to name the inferred result of every method. */
+function wrappersOf(name: string): string {
+  const methods = Object.entries(METHOD_TABLES).flatMap(([service, table]) =>
+    Object.keys(table).map(
+      (method) => `${service}_${method}() { return this.client.rpc.${service}.${method}(); }`,
+    ),
+  );
+  return `import { Client } from '${name}';
+    export class Wrapper {
+      client = new Client();
+      async first() { return (await this.client.rpc.kv.range()).kvs[0]; }
+      ${methods.join('\n')}
+    }`;
+}
+
 /** Only the first has @types/node. `typescript-api` is TypeScript 5, which still has node10. */
 const CONSUMERS = [
   ['typescript', 'typed.ts --module nodenext --lib es2022 --types node'],
@@ -78,13 +94,17 @@ test('the packages have valid manifests and types', async (t) => {
     });
   }
   for (const name of ['typed.ts', 'typed.cts']) writeFileSync(join(project, name), TYPED);
+  const wrappers = names.map((name) => `${name}.ts`);
+  for (const name of names) writeFileSync(join(project, `${name}.ts`), wrappersOf(name));
   for (const [compiler, flags] of CONSUMERS) {
     await t.test(`${compiler} ${flags}`, () => {
       const args = [
         '--strict',
         '--exactOptionalPropertyTypes',
         '--skipDefaultLibCheck',
+        '--declaration',
         '--noEmit',
+        ...wrappers,
       ];
       if (flags.includes('--types')) args.push('--typeRoots', join(MODULES, '@types'));
       run('node', [join(MODULES, compiler, 'bin', 'tsc'), ...args, ...flags.split(' ')], project);

@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
+import { isError } from '../../../base/is-error.js';
 import { socketLookup } from '../dns/host-lookup.js';
 import { bypassesProxy, proxyOf, type Scheme } from './proxy-settings.js';
 
@@ -62,7 +63,7 @@ export function proxyAgent(scheme: Scheme, env: NodeJS.ProcessEnv): AgentLike | 
 
 /** An invalid proxy fails only the requests that need it: the variable may be meant for others. */
 function agentVia(proxy: URL | Error, scheme: Scheme, signal: AbortSignal): HttpAgent {
-  if (proxy instanceof Error) {
+  if (isError(proxy)) {
     const createConnection = (_: unknown, done: (error: Error) => void): void => done(proxy);
     return Object.assign(new HttpAgent(), { createConnection });
   }
