@@ -95,13 +95,11 @@ export function bundledLibraries() {
   return librariesIn([...Object.keys(BUNDLES), 'console', 'password-worker']);
 }
 
-/** A string literal with the password worker and its libraries as one script. */
+/** A string literal with the password worker and bcryptjs as one script. */
 async function passwordWorkerLiteral() {
   const { outputFiles, metafile } = await build({
     ...BUNDLE_SETTINGS,
     entryPoints: ['src/host/node/password-worker.ts'],
-    // Only hash-wasm's ES module can be tree-shaken.
-    mainFields: ['module', 'main'],
     minify: true,
     metafile: true,
     write: false,
