@@ -28,7 +28,7 @@ export function jsonTree(text: string): Tree | undefined {
 function takeValue(tokens: string[], depth: number): Tree | undefined {
   const token = tokens.pop() ?? '';
   if (token.startsWith('"')) return String(JSON.parse(token));
-  if (token !== '[' && token !== '{') return new Plain(token);
+  if (token !== '[' && token !== '{') return new Plain(withYamlExponent(token));
   if (depth === DEPTH_MAX) return undefined;
   const items: Tree[] = [];
   while (tokens.at(-1) !== ']' && tokens.at(-1) !== '}') {
@@ -44,4 +44,11 @@ function mapOf(namesAndValues: readonly Tree[]): Tree | undefined {
   for (let i = 0; i < namesAndValues.length; i += 2)
     map.set(String(namesAndValues[i]), namesAndValues[i + 1]);
   return 2 * map.size === namesAndValues.length ? map : undefined;
+}
+
+/** YAML 1.1 reads an exponent as part of a number only after a fraction, and with a sign. */
+function withYamlExponent(token: string): string {
+  const [, whole, fraction = '.0', sign, digits] =
+    /^(-?\d+)(\.\d+)?e([-+]?)(\d+)$/i.exec(token) ?? [];
+  return whole === undefined ? token : `${whole}${fraction}e${sign || '+'}${digits}`;
 }

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { jsonTree } from './json-tree.js';
 import fc from 'fast-check';
 import { parse } from 'yaml';
 import { type Tree, yamlText } from './yaml-writer.js';
@@ -47,4 +48,9 @@ test('a deep tree reads back, and its indentation is bounded', () => {
   const text = yamlText(tree);
   assert.deepEqual(parse(`${text}\n`, { mapAsMap: true }), tree);
   assert.doesNotMatch(text, / {100}/);
+});
+
+test('a JSON number with an exponent is a number in YAML 1.1 too', () => {
+  const text = yamlText(jsonTree('[1e-7, 1e+21, 1.5e10, -1E5, 12, true]'));
+  assert.equal(text, '- 1.0e-7\n- 1.0e+21\n- 1.5e+10\n- -1.0e+5\n- 12\n- true');
 });

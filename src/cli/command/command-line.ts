@@ -38,7 +38,8 @@ export function findCommand<Call>(
     const next = commandNamed(commandOf(path), name);
     if (next === undefined) {
       // Go etcd's command groups print their help and succeed, which hides a typo from a script.
-      const { isExtension, commands } = commandOf(path);
+      const { isExtension, commands, hints } = commandOf(path);
+      if (hints?.has(name)) return unknownCommand(commandOf(path), name);
       if (isExtension && commands !== undefined) {
         const group = path.map((row) => row.name).join(' ');
         const names = commands.map((row) => row.name).join(', ');

@@ -31,7 +31,7 @@ export interface CommandRow<Call> {
   readonly describesCommands?: boolean;
   /** Of a root: its command `options` lists the shared flags, and no help does. */
   readonly hasOptionsCommand?: boolean;
-  /** Of a root: what to type instead of a command that does not exist. */
+  /** Of a root or a group: what to type instead of a command that does not exist. */
   readonly hints?: ReadonlyMap<string, string>;
   readonly commands?: readonly CommandRow<Call>[];
   /** How many operands it must have; commands without it judge that themselves. */

@@ -23,6 +23,7 @@ const DEFRAG: CommandRow<Call> = {
 const SNAPSHOT: CommandRow<Call> = {
   name: 'snapshot',
   summary: 'Manages etcd node snapshots',
+  hints: new Map([['save', 'It needs a server. Use "etcdctl snapshot save".']]),
   commands: [
     { ...RESTORE, load: async () => (await import('./snapshot-restore.js')).restore },
     {

@@ -45,6 +45,11 @@ test('an empty password opens no account', async (t) => {
   await auth.userGrantRole({ user: 'root', role: 'root' });
   await auth.authEnable({});
   await assert.rejects(auth.authenticate({ name: 'bob', password: '' }), /authentication failed/);
+  const twice = `ETCDCTL_ENDPOINTS=${server.clientUrl},${server.clientUrl}`;
+  await sh.fails(
+    `${twice} etcdctl --user root:x snapshot save a.db`,
+    /^Error: .*authentication failed/m,
+  );
   const { stdout, stderr } = await sh.ok('echo secret | etcdctl --user root user list');
   assert.deepEqual([stdout, stderr], ['bob\ncn\nroot\n', 'Password: \n']);
 });
@@ -81,6 +86,9 @@ test('snapshot save chooses a healthy one of several endpoints', async (t) => {
   const { stdout, stderr } = await sh.ok('etcdctl snapshot save a.db && test -s a.db');
   assert.ok(stderr.includes(`Saving from ${server.clientUrl},`), stderr);
   assert.match(stdout, /^Snapshot saved at a.db\n/);
+  const other = await startServer(t);
+  const both = `ETCDCTL_ENDPOINTS=${server.clientUrl},${other.clientUrl}`;
+  await sh.fails(`${both} etcdctl snapshot save b.db`, /different clusters/);
   await raise(2);
   await sh.fails('etcdctl --command-timeout=1s snapshot save b.db', /give only its endpoint/);
   await sh.ok(`ETCDCTL_ENDPOINTS=${server.clientUrl} etcdctl snapshot save b.db`);
@@ -111,6 +119,7 @@ test('a data directory is an operand or a flag', async (t) => {
   assert.match((await sh.ok('etcdutl check $DIR')).stdout, /would start: yes/);
   assert.match((await sh.ok('etcdutl du --data-dir $DIR')).stdout, /a\//);
   assert.equal((await sh.ok('etcdutl get a/b --data-dir $DIR')).stdout, 'a/b\nv\n');
+  await sh.fails('etcdutl get $DIR a/b --data-dir $DIR', /not both/);
   await sh.fails('etcdutl check $DIR --data-dir other', /accepts 0 arg/);
 });
 
@@ -119,6 +128,7 @@ test('an error names the valid formats, or the other program', async (t) => {
   await sh.fails('etcdctl get k -w yml', /unsupported output format\nHint: .*simple, json.*yaml/);
   await sh.fails('etcdctl put k v -w table', /takes one of: simple, json, fields, protobuf\n/);
   await sh.fails('etcdutl hashkv f -w yml', /takes one of: simple, table, fields, json\n/);
+  await sh.fails('etcdutl snapshot save a.db', /Use "etcdctl snapshot save"/);
   await sh.fails('etcdctl certs init', /Use "etcdutl certs"/);
   for (const [one, other] of [
     [ETCDCTL, ETCDUTL],

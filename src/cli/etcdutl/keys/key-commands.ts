@@ -80,6 +80,8 @@ export async function du(given: Call): Promise<void> {
 function fileCallOf(call: Call): FileCall {
   const source = call.flags.isGiven('data-dir') ? [call.flags.text('data-dir')] : [];
   const operands = [...source, ...call.operands];
+  if (source.length > 0 && source[0] === call.operands[0])
+    throw badArguments('give the data directory as the first argument or as --data-dir, not both');
   if (!operands[0])
     throw badArguments(
       `${call.command.name} needs a snapshot or a data directory as its first argument`,

@@ -1,11 +1,16 @@
 // Chooses the member that `snapshot save` reads from.
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { Errors } from '../../../../base/errors.js';
 import { type Client, EtcdError } from '../../../../client/client.js';
 import { AlarmAction, AlarmType } from '../../../../wire/gen/etcdserverpb.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
+
+/** After the first healthy response. A member that is down must not delay the backup by a timeout. */
+const OTHERS_WAIT_MS = 1000;
+const LOGIN = new Set<unknown>(['authFailed', 'noPasswordUser', 'userEmpty', 'permissionDenied']);
 
 export interface Source {
   readonly endpoint: string;
@@ -21,19 +26,33 @@ export async function chooseSource(call: Invocation): Promise<Source> {
   const sources: Source[] = [];
   for (const endpoint of endpoints)
     sources.push({ endpoint, client: await call.connect(undefined, [endpoint]) });
-  const source = await Promise.any(sources.map((one) => requireHealthy(call, one))).catch(
-    ({ errors }: AggregateError) => {
-      const reasons = errors.map((error, at) => `\n  ${endpoints[at]}: ${reasonOf(error)}`);
-      const fix = 'to save the data of one member in any state, give only its endpoint';
-      throw new Failure(ExitCode.interrupted, `no endpoint is healthy; ${fix}${reasons.join('')}`);
-    },
-  );
-  call.warn(`Saving from ${source.endpoint}, the first healthy one of the endpoints`);
-  return source;
+  const clusterIds = new Map<Source, bigint | undefined>();
+  const checks = sources.map(async (one) => clusterIds.set(one, await requireHealthy(call, one)));
+  await Promise.any(checks).catch(({ errors }: AggregateError) => {
+    throw noneHealthy(endpoints, errors);
+  });
+  await Promise.race([Promise.allSettled(checks), pause(OTHERS_WAIT_MS)]);
+  const healthy = sources.filter((one) => clusterIds.has(one));
+  if (new Set(clusterIds.values()).size > 1) {
+    const lines = healthy.map((one) => `\n  ${one.endpoint}: ${clusterIds.get(one)?.toString(16)}`);
+    const error = `the endpoints belong to different clusters; give those of one${lines.join('')}`;
+    throw new Failure(ExitCode.interrupted, error);
+  }
+  call.warn(`Saving from ${healthy[0].endpoint}, the first healthy one of the endpoints`);
+  return healthy[0];
 }
 
-/** After a linearizable read, a member has every acknowledged write. NOSPACE does not affect its data. */
-async function requireHealthy({ limit }: Invocation, source: Source): Promise<Source> {
+function noneHealthy(endpoints: readonly string[], errors: readonly unknown[]): unknown {
+  const denial = errors.find((error) => error instanceof EtcdError && LOGIN.has(error.reason));
+  if (denial !== undefined) return denial;
+  const reasons = errors.map((error, at) => `\n  ${endpoints[at]}: ${reasonOf(error)}`);
+  const fix =
+    'to save one member in any state, give only its endpoint, in ETCDCTL_ENDPOINTS if that is set';
+  return new Failure(ExitCode.interrupted, `no endpoint is healthy; ${fix}${reasons.join('')}`);
+}
+
+/** Returns the cluster ID. After a linearizable read, a member has every acknowledged write. NOSPACE does no harm. */
+async function requireHealthy({ limit }: Invocation, source: Source): Promise<bigint | undefined> {
   const { kv, maintenance } = source.client.rpc;
   await kv.range({ key: 'health' }, limit).catch((error) => {
     if (reasonOf(error) !== Errors.permissionDenied.message) throw error;
@@ -46,7 +65,7 @@ async function requireHealthy({ limit }: Invocation, source: Source): Promise<So
       alarm === AlarmType.corrupt && [0n, header?.memberId].includes(memberId),
   );
   if (isCorrupt) throw new Failure(ExitCode.error, 'a CORRUPT alarm is active');
-  return source;
+  return header?.clusterId;
 }
 
 function reasonOf(error: unknown): string {
