@@ -45,9 +45,9 @@ test('an empty password opens no account', async (t) => {
   await auth.userGrantRole({ user: 'root', role: 'root' });
   await auth.authEnable({});
   await assert.rejects(auth.authenticate({ name: 'bob', password: '' }), /authentication failed/);
-  const twice = `ETCDCTL_ENDPOINTS=${server.clientUrl},${server.clientUrl}`;
+  const both = `ETCDCTL_ENDPOINTS=${server.clientUrl},${(await startServer(t)).clientUrl}`;
   await sh.fails(
-    `${twice} etcdctl --user root:x snapshot save a.db`,
+    `${both} etcdctl --user root:x snapshot save a.db`,
     /^Error: .*authentication failed/m,
   );
   const { stdout, stderr } = await sh.ok('echo secret | etcdctl --user root user list');
@@ -88,8 +88,8 @@ test('snapshot save chooses a healthy one of several endpoints', async (t) => {
   assert.match(stdout, /^Snapshot saved at a.db\n/);
   const other = await startServer(t);
   const both = `ETCDCTL_ENDPOINTS=${server.clientUrl},${other.clientUrl}`;
-  await sh.fails(`${both} etcdctl snapshot save b.db`, /different clusters/);
   await raise(2);
+  await sh.fails(`${both} etcdctl snapshot save b.db`, /different clusters/);
   await sh.fails('etcdctl --command-timeout=1s snapshot save b.db', /give only its endpoint/);
   await sh.ok(`ETCDCTL_ENDPOINTS=${server.clientUrl} etcdctl snapshot save b.db`);
 });
