@@ -145,7 +145,7 @@ export const MEMBER_OPTIONS = optionRows([
     isExtension: true,
     type: 'int64',
     standard: '0',
-    help: 'Cache size for large values (0 means 1/8 of the memory limit, at most 1 GiB; negative disables it).',
+    help: 'Cache size for values that clients read repeatedly (0 means 1/8 of the memory limit, at most 1 GiB; negative disables it).',
   },
   {
     name: 'backend-bbolt-freelist-type',

@@ -57,8 +57,8 @@ export interface FlagOptions {
    */
   readonly autoRepair?: boolean | undefined;
   /**
-   * Cache size for large values (0 means 1/8 of the memory limit, at most 1 GiB; negative disables
-   * it). Default: `0`.
+   * Cache size for values that clients read repeatedly (0 means 1/8 of the memory limit, at most 1
+   * GiB; negative disables it). Default: `0`.
    */
   readonly valueCacheBytes?: number | undefined;
   /** Maximum time before committing the backend transaction. Default: `100ms`. */

@@ -8,7 +8,6 @@ import { MvccWorld } from '../../test/doubles/mvcc-world.js';
 import { SEED } from '../../test/harness/run-settings.js';
 import { concatBytes, fromLatin1, latin1 } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
-import { OverflowPages } from '../storage/bolt/overflow-pages.js';
 import { decodeRangeResponse } from '../wire/gen/etcdserverpb.js';
 import { encodeRangeResponse } from './response.js';
 import { crc32c } from '../base/crc32c.js';
@@ -46,23 +45,9 @@ test('a repeated list neither reads nor copies the values again', () => {
   for (let i = 0; i < 700; i++) world.put(`k${i}`, 'v'.repeat(5000));
   world.commit();
   const records = () => world.range('k', 'l').kvs.filter((chunk) => chunk.length > 5000);
+  records();
   const buffers = new Set(records().map(({ buffer }) => buffer));
   assert.equal(records().filter(({ buffer }) => buffers.has(buffer)).length, 700);
-});
-
-test('a repeated list of large values searches the tree only for the first', (t) => {
-  const world = new MvccWorld(boltBackends());
-  for (let i = 0; i < 300; i++) world.put(`k${i}`, ''.padEnd(5000, `${i} `));
-  world.commit();
-  const first = world.texts('k', 'l');
-  assert.equal(world.backend.retained(2), undefined);
-  world.texts('k', 'l');
-  const searches = t.mock.method(world.backend, 'getRevision');
-  assert.deepEqual([world.texts('k', 'l'), searches.mock.callCount()], [first, 1]);
-  // Until an index from a checkpoint is verified, each record is compared with it.
-  world.store.awaitVerification();
-  assert.deepEqual(world.texts('k', 'l'), first);
-  assert.ok(searches.mock.callCount() > 300);
 });
 
 test('cached values belong to their revisions, through transactions, compactions and evictions', () => {
@@ -91,34 +76,6 @@ test('cached values belong to their revisions, through transactions, compactions
     world.wait((done) => world.store.compact(revision, () => done(true)));
     previous = current;
   }
-});
-
-test('a value is found by its revision only while its page is retained', () => {
-  const pages = new OverflowPages();
-  const revisionsOf = (id) => [2 * id, 2 * id + 1];
-  const ids = Array.from({ length: 100 }, (_, id) => id);
-  for (const id of ids) {
-    const page = pages.add(id, new Uint8Array(10), undefined);
-    if (id > 0) pages.retain(page, 500);
-    for (const revision of revisionsOf(id)) pages.addValue(page, revision, page.bytes);
-    if (id % 7 === 0) pages.delete(id - 3);
-  }
-  for (const id of ids) {
-    const expected = id > 0 ? pages.get(id)?.bytes : undefined;
-    for (const revision of revisionsOf(id)) assert.equal(pages.value(revision), expected);
-  }
-});
-
-test('retained pages stay within their limit, and a scan does not displace them', () => {
-  const pages = new OverflowPages();
-  const add = (id) => pages.add(id, new Uint8Array(10), undefined);
-  const ids = Array.from({ length: 1000 }, (_, id) => id);
-  for (const id of ids) {
-    pages.retain(add(id), 5000);
-    if (id % 7 === 0) pages.delete(id - 3);
-  }
-  for (const id of ids) add(1000 + id);
-  assert.equal(ids.filter((id) => pages.get(id) !== undefined).length, 500);
 });
 
 test('a one-pass scan reads the current pages without caching them', () => {

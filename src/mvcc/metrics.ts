@@ -17,6 +17,7 @@ export function storeMetrics(registry: Registry) {
     ...eventMetrics(registry),
     ...hashMetrics(registry),
     ...compactionMetrics(registry),
+    ...valueCacheMetrics(registry),
   };
 }
 
@@ -94,6 +95,23 @@ function compactionMetrics(registry: Registry) {
       'etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds',
       'Bucketed histogram of index compaction pause duration.',
       exponentialBounds(0.5, 2, 14),
+    ),
+  };
+}
+
+function valueCacheMetrics(registry: Registry) {
+  return {
+    valueCacheBytes: registry.gauge(
+      'etcd_mvcc_value_cache_size_in_bytes',
+      'Memory that the value cache uses. Not in Go etcd.',
+    ),
+    valueCacheHits: registry.counter(
+      'etcd_mvcc_value_cache_hits_total',
+      'Values that ranges have read from the value cache. Not in Go etcd.',
+    ),
+    valueCacheMisses: registry.counter(
+      'etcd_mvcc_value_cache_misses_total',
+      'Values that were eligible for the value cache, and not in it. Not in Go etcd.',
     ),
   };
 }

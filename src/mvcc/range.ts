@@ -17,12 +17,7 @@
 
 import type { Arena } from '../base/arena.js';
 import type { KeySpace } from '../base/key-space.js';
-import {
-  HTTP2_COPIED_BYTES_MAX,
-  MVCC_FETCH_BYTES,
-  MVCC_FETCH_VALUES,
-  MVCC_VALUES_AT_ONCE,
-} from '../base/limits.js';
+import { MVCC_FETCH_BYTES, MVCC_FETCH_VALUES, MVCC_VALUES_AT_ONCE } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import type { RangeRequest } from '../wire/gen/etcdserverpb.js';
@@ -37,6 +32,7 @@ import type { PageBuffers } from './page-buffers.js';
 import { startsWithKey, verifyRecord } from './record-checks.js';
 import { savedBytes } from './record-translation.js';
 import { SlicedSort } from './sliced-sort.js';
+import { isLargeRecord, type ValueCache } from './value-cache.js';
 import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
 
 const SortOrder = { none: 0, ascend: 1, descend: 2 } as const;
@@ -46,8 +42,6 @@ const SortTarget = { key: 0, version: 1, create: 2, mod: 3, value: 4 } as const;
 export const TAG_KVS = 0x12;
 export const TAG_PREV_KVS = 0x1a;
 
-/** Smaller records fit in ordinary pages. */
-const RETAINED_BYTES_MIN = 512;
 /** Comparing values costs this many times as much as comparing numbers. */
 const VALUE_SORT_UNITS = 16;
 /** The order of a walk: nothing is sorted. */
@@ -65,6 +59,7 @@ export interface RecordSource {
   readonly records: Arena;
   /** Memory of answers, which live until they are sent. */
   readonly answers: Arena;
+  readonly values: ValueCache;
   /** The index is from a checkpoint that has not been compared with all records yet. */
   isUnverified: boolean;
   /** The index and a record disagree. */
@@ -148,24 +143,34 @@ function writeFound(
     writer.addKeyOnly(index, id);
     return;
   }
-  const record = readRecord(source, id);
-  writeRecord(source, record, request.keysOnly ? 'omitted' : retainRecord(source, record), writer);
+  const cached = source.values.get(id, index);
+  const record = cached ?? readRecord(source, id);
+  if (request.keysOnly) writeRecord(source, record, 'omitted', writer);
+  else if (cached !== undefined) writeCached(source, cached, writer);
+  else writeStored(source, id, record, index.isUnchangedSince(id, revision), false, writer);
 }
 
-/** Keeps the record that `readRecord` has just returned in the value cache, if it is large. */
-function retainRecord({ index, backend }: RecordSource, record: Uint8Array): ValueForm {
-  if (record.length < RETAINED_BYTES_MIN) return 'copied';
-  const isLarge = record.length > HTTP2_COPIED_BYTES_MAX;
-  const main = isLarge && index.foundSub === 0 ? index.foundMain : undefined;
-  return backend.retain(record, main) && isLarge ? 'referenced' : 'copied';
+function writeCached(source: RecordSource, record: Uint8Array, writer: FieldsWriter): void {
+  writeRecord(source, record, isLargeRecord(record) ? 'referenced' : 'copied', writer);
 }
 
 /**
- * HOT: bench/sizes. The record that the index has just found, if `retainRecord` kept it by revision.
- * `readRecord` has checked it, but an unverified index may name its revision for a second key.
+ * Writes the record that `readRecord` has just returned, and offers it to the value cache. A small
+ * record is worth a copy only in a list that the page cache does not hold.
  */
-function retainedRecord({ index, backend, isUnverified }: RecordSource): Uint8Array | undefined {
-  return index.foundSub === 0 && !isUnverified ? backend.retained(index.foundMain) : undefined;
+function writeStored(
+  source: RecordSource,
+  id: KeyId,
+  record: Uint8Array,
+  isNewest: boolean,
+  isUncachedList: boolean,
+  writer: FieldsWriter,
+): void {
+  const isLarge = isLargeRecord(record);
+  const isOffered = isNewest && (isLarge || isUncachedList);
+  const copy = isOffered ? source.values.offer(id, source.index, record) : undefined;
+  const isShared = isLarge && (copy !== undefined || source.backend.isShareable(record));
+  writeRecord(source, copy ?? record, isShared ? 'referenced' : 'copied', writer);
 }
 
 function writeRecord(
@@ -259,8 +264,7 @@ export class RangeWork implements Work {
   private readBytes = 0;
   /** Size of the record that was left to the job; 0: none was. */
   private leftBytes = 0;
-  /** Until then no record is looked up by revision, so that lists of small values do not pay for it. */
-  private hasReferenced = false;
+  private readonly missesAtStart: number;
 
   constructor(source: RecordSource, request: RangeRequest, view: RangeView, headBytes?: number) {
     this.source = source;
@@ -269,6 +273,7 @@ export class RangeWork implements Work {
     const end = keyEndOf(request.rangeEnd);
     this.walk = new KeyWalk(source.index, request.key, end, view.revision);
     this.missesSeen = source.backend.pageMisses();
+    this.missesAtStart = this.missesSeen;
     this.limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
     this.isFiltered = hasRevisionFilters(request);
     this.sortTarget = sortTargetOf(request);
@@ -332,17 +337,21 @@ export class RangeWork implements Work {
 
   /** Asks for the values of the next rows. */
   fetch(done: () => void): void {
-    const { index, backend } = this.source;
+    const { index, backend, values } = this.source;
     const end = Math.min(this.rowsEnd(), this.next + this.fetchCount());
     const mains = new Float64Array(end - this.next);
     const subs = new Float64Array(mains.length);
-    for (let i = 0; i < mains.length; i++) {
-      index.get(this.rows[this.next + i], this.view.revision);
-      mains[i] = index.foundMain;
-      subs[i] = index.foundSub;
+    let count = 0;
+    for (let row = this.next; row < end; row++) {
+      const id = this.rows[row];
+      const isCached = values.has(id) && index.isUnchangedSince(id, this.view.revision);
+      if (isCached && this.phase === 'write') continue;
+      index.get(id, this.view.revision);
+      mains[count] = index.foundMain;
+      subs[count++] = index.foundSub;
     }
     this.fetchedEnd = end;
-    backend.prefetchRevisions(mains, subs, mains.length, () => {
+    backend.prefetchRevisions(mains, subs, count, () => {
       this.missesSeen = backend.pageMisses();
       done();
     });
@@ -506,21 +515,22 @@ export class RangeWork implements Work {
     const { source } = this;
     const { index } = source;
     const { revision } = this.view;
-    const isUnchanged = isFromIndex && index.isUnchangedSince(id, revision);
+    const isNewest = index.isUnchangedSince(id, revision);
     index.get(id, revision);
-    if (isUnchanged) {
+    if (isFromIndex && isNewest) {
       this.writer.addKeyOnly(index, id);
       return 'done';
     }
-    const retained = this.hasReferenced ? retainedRecord(source) : undefined;
-    if (retained === undefined && !this.mayRead(slice)) return 'fetch';
-    const record = retained ?? readRecord(source, id);
+    const cached = source.values.get(id, index);
+    if (cached === undefined && !this.mayRead(slice)) return 'fetch';
+    const record = cached ?? readRecord(source, id);
     if (!this.isAllowed(record, slice)) return 'again';
-    let value: ValueForm = 'omitted';
-    if (!this.request.keysOnly)
-      value = retained === undefined ? retainRecord(source, record) : 'referenced';
-    if (value === 'referenced') this.hasReferenced = true;
-    writeRecord(source, record, value, this.writer);
+    if (this.request.keysOnly) writeRecord(source, record, 'omitted', this.writer);
+    else if (cached !== undefined) writeCached(source, cached, this.writer);
+    else {
+      const isUncachedList = source.backend.pageMisses() !== this.missesAtStart;
+      writeStored(source, id, record, isNewest, isUncachedList, this.writer);
+    }
     return 'done';
   }
 

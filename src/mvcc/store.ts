@@ -61,6 +61,7 @@ import { SortedRangeStream } from './sorted-range-stream.js';
 import { isReadOnlyTxn, type TxnView, TxnWork } from './transaction.js';
 import { KeyWalk, keyEndOf } from './index/key-walk.js';
 import { type Pending, runAsJob, Slice, tryNow, type Work } from './work.js';
+import { ValueCache } from './value-cache.js';
 import { Writer } from './writer.js';
 import type { LeasedKeys } from './index/leased-keys.js';
 import { SizeScan, type SizeVisitor } from './size-scan.js';
@@ -72,6 +73,8 @@ export interface StoreOptions extends CompactionHost {
   readonly published: (publication: Publication) => void;
   /** The index that the records of the file went into, or will go into before `restore`. */
   readonly index: KeyIndex;
+  /** The default is no cache. */
+  readonly valueCacheBytes?: number;
   /** The index and a record disagree. The default throws DamagedRecord. */
   readonly onMismatch?: ((detail: string) => never) | undefined;
 }
@@ -112,6 +115,7 @@ export class Store {
       fields: new KeyValueFields(),
       records: new Arena(),
       answers: new Arena(),
+      values: new ValueCache(options.valueCacheBytes ?? 0, options.metrics),
       isUnverified: false,
       onMismatch: (detail) => this.reportMismatch(detail),
     };
@@ -648,6 +652,7 @@ export class Store {
     assert(this.writer === undefined, 'what was handed to apply is applied');
     this.successor = successor;
     this.whenUnused = unused;
+    this.source.values.close();
     this.compactions.moveTo(successor.compactions);
     for (const tail of this.tails) tail.resume();
     this.endIfUnused();
@@ -669,6 +674,7 @@ export class Store {
   /** Stops everything under way; no callback runs afterwards. */
   close(): void {
     this.isClosed = true;
+    this.source.values.close();
     this.compactions.close();
     for (const pending of [...this.pending, ...this.tails]) pending.cancel();
   }

@@ -57,6 +57,7 @@ export class Writer implements StoreCalls {
     this.putBytes += key.length + value.length;
     const sub = this.changesCount++;
     const id = index.put(index.find(key), main, sub);
+    this.source.values.drop(id);
     const created = index.foundCreated;
     const version = index.foundVersion;
     const numbers = { created, main, version };
@@ -78,6 +79,7 @@ export class Writer implements StoreCalls {
     const key = index.key(id);
     const createRevision = index.foundCreated;
     index.tombstone(id, this.main, sub);
+    this.source.values.drop(id);
     const bytes = encodeTombstone(key, this.source.records);
     this.source.backend.putRevision(this.main, sub, true, bytes);
     this.sizes?.add(this.main, bytes.length, index.storedBytes(id, this.main), true);

@@ -27,7 +27,6 @@ export function boltBackends(): BackendMaker {
       logger: silentLogger,
       onFatal: (error: Error) => assert.fail(error),
       cacheBytes: 64 * 4096,
-      valueCacheBytes: 8 * 1_048_576,
     };
     let opened: Backend | undefined;
     openBackend(host, options, {}, (refusal, backend) => {

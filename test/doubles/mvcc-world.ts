@@ -193,6 +193,7 @@ export class MvccWorld {
         this.onPublished(publication);
       },
       index,
+      valueCacheBytes: 8 * 1_048_576,
     });
   }
 }

@@ -96,12 +96,8 @@ class MemoryBackend implements Backend {
     keys.splice(lowerBound(keys, key), 1);
   }
 
-  retain(): boolean {
+  isShareable(): boolean {
     return false;
-  }
-
-  retained(): undefined {
-    return undefined;
   }
 
   getRevision(main: number, sub: number, tombstone = false): Uint8Array | undefined {

@@ -31,7 +31,6 @@ export function databaseOptions(
     batchOpsMax: member.backendBatchOperationsMax,
     cacheBytes: member.pageCacheBytes,
     openBytesMax: member.openBatchBytes,
-    valueCacheBytes: member.valueCacheBytes,
     unsafeNoSync: member.unsafeNoFsync,
     unsafeNoLock: member.unsafeNoLock,
     lockWaitMs: member.lockWaitMs,

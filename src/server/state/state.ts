@@ -117,6 +117,7 @@ export class StateBuilding {
       batchLimit: member.compactionBatchEntries,
       sleepMs: member.compactionSleepMs,
       index: records.index,
+      valueCacheBytes: member.valueCacheBytes,
       onMismatch: (detail) => this.stopForMismatch(detail),
       published: (publication) => {
         tenantUsage.publish(publication);

@@ -187,12 +187,8 @@ export class Store implements Backend {
     }
   }
 
-  retain(value: Uint8Array, main?: number): boolean {
-    return this.files.database.cache.retain(value, this.options.valueCacheBytes ?? 0, main);
-  }
-
-  retained(main: number): Uint8Array | undefined {
-    return this.files.database.cache.retained(main);
+  isShareable(value: Uint8Array): boolean {
+    return this.files.database.cache.isShareable(value);
   }
 
   scan(

@@ -60,8 +60,6 @@ export interface BackendOptions {
   readonly batchOpsMax?: number;
   /** Memory of the page cache; 64 MiB. */
   readonly cacheBytes?: number;
-  /** Memory for large values that clients have read (`--value-cache-bytes`); none. */
-  readonly valueCacheBytes?: number;
   /** The size of the open batch at which writers wait for the commit before it. */
   readonly openBytesMax?: number;
   /** No sync at all (`--unsafe-no-fsync`). */
@@ -150,17 +148,8 @@ export interface Backend {
     /** Bypasses the page cache. The value is then valid only until the next read. */
     isOnePass?: boolean,
   ): Uint8Array | undefined;
-  /**
-   * Marks the value that `getRevision` has just returned as worth caching. Returns true if its bytes
-   * never change, so that the caller may keep the view instead of copying it. With the main revision
-   * of a put whose sub-revision is 0, `retained` finds the value too, once it is read repeatedly.
-   */
-  retain(value: Uint8Array, main?: number): boolean;
-  /**
-   * That value, without a search of the tree, while it is cached. Its bytes never change. It may
-   * have been deleted meanwhile, so the caller must know that the revision exists.
-   */
-  retained(main: number): Uint8Array | undefined;
+  /** Whether the caller may keep the view that `getRevision` has just returned: its bytes never change. */
+  isShareable(value: Uint8Array): boolean;
   /** Ascending over revisions [from, end), both as (main, sub); false from visit stops. */
   scanRevisions(
     from: { readonly main: number; readonly sub: number },

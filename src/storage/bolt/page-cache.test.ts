@@ -72,7 +72,7 @@ test('a bulk read that ends too early returns the pages needed, and caches nothi
   }
 });
 
-test('a value is shared, and found by its revision, only if it is a fifth of its page', () => {
+test('a value is shared only if it is a fifth of its page', () => {
   for (const [sizeBytes, isShared] of [
     [PAGE - 1, false],
     [PAGE, true],
@@ -80,17 +80,6 @@ test('a value is shared, and found by its revision, only if it is a fifth of its
     const { cache } = cacheOf({ 5: { overflow: 4 } });
     cache.locate(5);
     const value = cache.bytes.subarray(100, 100 + sizeBytes);
-    assert.equal(cache.retain(value, 100 * PAGE, 9), isShared);
-    assert.equal(cache.retained(9), isShared ? value : undefined);
+    assert.equal(cache.isShareable(value), isShared);
   }
-});
-
-test('a page that a commit has overwritten is not retained afterwards', () => {
-  const { cache } = cacheOf({ 5: { overflow: 1 } });
-  cache.locate(5);
-  const value = cache.bytes.subarray(100);
-  cache.retain(value, 100 * PAGE, 9);
-  cache.place(5, 1, 0);
-  cache.retain(value, 100 * PAGE, 10);
-  assert.deepEqual([cache.retained(9), cache.retained(10)], [undefined, undefined]);
 });

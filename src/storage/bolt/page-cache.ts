@@ -15,7 +15,6 @@ import {
   DamagedFile,
   FLAG_LEAF,
   pageComplaint,
-  pageCount,
   pageFlags,
   pageOverflow,
   type PagePlace,
@@ -148,22 +147,11 @@ export class PageCache {
     this.pointAt(bytes, view, base);
   }
 
-  /** See `Backend.retain`. `bytesMax` bounds the retained pages. */
-  retain(value: Uint8Array, bytesMax: number, revision: number | undefined): boolean {
+  /** See `Backend.isShareable`. */
+  isShareable(value: Uint8Array): boolean {
     const page = this.lastBig;
     if (page === undefined || page.bytes.buffer !== value.buffer) return false;
-    this.bigPages.retain(page, bytesMax);
-    const isShared = value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
-    // An entry costs memory and time, which a value that is read once does not repay.
-    const isRepeated = ++page.reads > pageCount(page.view, 0);
-    if (isShared && isRepeated && revision !== undefined)
-      this.bigPages.addValue(page, revision, value);
-    return isShared;
-  }
-
-  /** See `Backend.retained`. */
-  retained(revision: number): Uint8Array | undefined {
-    return this.bigPages.value(revision);
+    return value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
   }
 
   isHere(page: number): boolean {

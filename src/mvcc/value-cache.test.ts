@@ -1,0 +1,117 @@
+// What the value cache admits, drops and counts.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { boltBackends } from '../../test/doubles/bolt-backends.js';
+import { MvccWorld } from '../../test/doubles/mvcc-world.js';
+import { SEED } from '../../test/harness/run-settings.js';
+import { Registry } from '../base/metrics.js';
+import { createPrng } from '../host/prng.js';
+import { storeMetrics } from './metrics.js';
+import { ValueCache } from './value-cache.js';
+
+/** Its page cache has 256 KiB. The keys are written in scattered order. */
+function worldOf(count, sizeBytes) {
+  const world = new MvccWorld(boltBackends());
+  for (let i = 0; i < count; i++)
+    world.put(`k${(i * 7919) % count}`, ''.padEnd(sizeBytes, `${i} `));
+  world.commit();
+  return world;
+}
+
+function cacheOf(bytesMax) {
+  const metrics = storeMetrics(new Registry());
+  return { cache: new ValueCache(bytesMax, metrics), metrics };
+}
+
+const at = (foundMain, foundSub = 0) => ({ foundMain, foundSub });
+
+for (const [count, sizeBytes] of [
+  [3000, 200],
+  [600, 2048],
+  [300, 5000],
+]) {
+  test(`a repeated list of ${sizeBytes}-byte values beyond the page cache reads no page`, () => {
+    const world = worldOf(count, sizeBytes);
+    const { valueCacheBytes, valueCacheHits, valueCacheMisses } = world.metrics;
+    const first = world.texts('k', 'l');
+    assert.equal(valueCacheBytes.value, 0);
+    for (let i = 0; i < 5; i++) world.texts('k', 'l');
+    const counts = () => [world.backend.pageMisses(), valueCacheMisses.value];
+    const [before, hits] = [counts(), valueCacheHits.value];
+    assert.deepEqual(world.texts('k', 'l'), first);
+    assert.deepEqual(counts(), before);
+    assert.ok(valueCacheHits.value - hits > 0.9 * count);
+    assert.ok(valueCacheBytes.value > 0.9 * count * sizeBytes);
+  });
+}
+
+test('small values that the page cache holds are not copied', () => {
+  const world = worldOf(200, 200);
+  for (let i = 0; i < 4; i++) world.texts('k', 'l');
+  assert.equal(world.metrics.valueCacheBytes.value, 0);
+});
+
+test('values that are overwritten or deleted leave the cache without a compaction', () => {
+  for (const sizeBytes of [2048, 5000]) {
+    const world = worldOf(600, sizeBytes);
+    for (let i = 0; i < 3; i++) world.texts('k', 'l');
+    assert.ok(world.metrics.valueCacheBytes.value > 1_000_000);
+    for (let i = 0; i < 600; i++) {
+      if (i % 2 === 0) world.put(`k${i}`, 'new');
+      else world.delete(`k${i}`);
+    }
+    // The block that is being filled may stay.
+    assert.ok(world.metrics.valueCacheBytes.value <= 262_144);
+  }
+});
+
+test('a list that is twice as large as the cache still hits', () => {
+  for (const sizeBytes of [1000, 5000]) {
+    const { cache, metrics } = cacheOf(500 * sizeBytes);
+    const record = new Uint8Array(sizeBytes);
+    for (let round = 0; round < 10; round++) {
+      metrics.valueCacheHits.value = 0;
+      for (let id = 1; id <= 1000; id++) cache.get(id, at(id)) ?? cache.offer(id, at(id), record);
+    }
+    assert.ok(metrics.valueCacheHits.value > 350, `${metrics.valueCacheHits.value} hits`);
+  }
+});
+
+test('a full cache comes to hold a new working set', () => {
+  const { cache } = cacheOf(1_000_000);
+  const record = new Uint8Array(1000);
+  const list = (first, count) => {
+    const ids = Array.from({ length: count }, (_, i) => first + i);
+    return ids.filter((id) => cache.get(id, at(id)) ?? void cache.offer(id, at(id), record)).length;
+  };
+  for (let round = 0; round < 3; round++) list(1, 2000);
+  for (let round = 0; round < 100; round++) list(5000, 200);
+  assert.equal(list(5000, 200), 200);
+});
+
+test('a record is returned only for its revision, and the cache stays within its limit', () => {
+  const random = createPrng(SEED);
+  for (const bytesMax of [-1, 0, 3000, 100_000, 4_000_000]) {
+    const { cache, metrics } = cacheOf(bytesMax);
+    const model = new Map();
+    for (let step = 1; step < 4000; step++) {
+      const id = 1 + random.below(60);
+      if (!model.has(id) || random.chance(1, 8)) {
+        const sizeBytes = [1, 700, 4096, 4097, 20_000][random.below(5)];
+        model.set(id, { found: at(step, id), record: Buffer.alloc(sizeBytes, `${step} `) });
+        cache.drop(id);
+      }
+      const { found, record } = model.get(id);
+      assert.equal(cache.get(id, at(found.foundMain + 1, id)), undefined);
+      assert.equal(cache.get(id, at(found.foundMain, id + 1)), undefined);
+      const copy = cache.get(id, found) ?? cache.offer(id, found, record);
+      assert.equal(cache.has(id), copy !== undefined);
+      assert.ok(record.equals(copy ?? record));
+      assert.ok(metrics.valueCacheBytes.value <= Math.max(0, bytesMax));
+    }
+    assert.equal(metrics.valueCacheHits.value > 0, bytesMax > 0);
+    cache.close();
+    assert.equal(metrics.valueCacheBytes.value, 0);
+  }
+});
