@@ -32,6 +32,7 @@ import {
   decodePutRequest,
   decodeTxnRequest,
   type DeleteRangeRequest,
+  encodeTxnRequest,
   type PutRequest,
   type RangeRequest,
   type RequestOp,
@@ -51,6 +52,7 @@ import {
   writeTraced,
 } from './traced-work.js';
 import { discardedError, LargeReads, responseOfWrite } from './large-responses.js';
+import { nestRanges, unnestRanges } from '../nested-ranges.js';
 import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
@@ -243,7 +245,9 @@ class KvService {
   }
 
   private proposeTxn(request: TxnRequest, call: ServerCall, bytes: Uint8Array): void {
-    if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes);
+    const nested = nestRanges(request, this.server.state);
+    if (nested) this.proposeForValues(RequestKind.txn, call, encodeTxnRequest(nested), request);
+    else if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes);
     else this.propose(RequestKind.txn, call, bytes);
   }
 
@@ -276,10 +280,15 @@ class KvService {
   }
 
   /** A write whose answer may be large: nothing is proposed before there is room for it. */
-  private proposeForValues(kind: number, call: ServerCall, bytes: Uint8Array): void {
+  private proposeForValues(
+    kind: number,
+    call: ServerCall,
+    bytes: Uint8Array,
+    beforeNesting?: TxnRequest,
+  ): void {
     if (call.reserve('write'))
-      this.propose(kind, call, bytes, responseOfWrite(call, this.server.options));
-    else call.whenRoom(() => this.proposeForValues(kind, call, bytes));
+      this.propose(kind, call, bytes, responseOfWrite(call, this.server.options), beforeNesting);
+    else call.whenRoom(() => this.proposeForValues(kind, call, bytes, beforeNesting));
   }
 
   private propose(
@@ -287,10 +296,11 @@ class KvService {
     call: ServerCall,
     bytes: Uint8Array,
     response?: ResponseOptions,
+    beforeNesting?: TxnRequest,
   ): void {
     writeFor(this.server, call, { kind, bytes, response }, (outcome) => {
       if (outcome === Errors.userEmpty) call.fail(this.refusalOfStranger(kind, bytes));
-      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome, call));
+      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome, call, beforeNesting));
     });
   }
 
@@ -302,7 +312,11 @@ class KvService {
     return closedBy(this.server.state, { costBytes }) ?? Errors.userEmpty;
   }
 
-  private encode(outcome: Applied, call: ServerCall): readonly Uint8Array[] | EtcdError {
+  private encode(
+    outcome: Applied,
+    call: ServerCall,
+    beforeNesting: TxnRequest | undefined,
+  ): readonly Uint8Array[] | EtcdError {
     switch (outcome.kind) {
       case 'put': {
         const prevKv = outcome.prevKv && call.space && translateRecord(call.space, outcome.prevKv);
@@ -311,9 +325,11 @@ class KvService {
       }
       case 'delete-range':
         return encodeDeleteRangeResponse(outcome, this.server.header(outcome.revision), this.arena);
-      case 'txn':
+      case 'txn': {
         if (outcome.isDiscarded) return discardedError(outcome, this.server.options);
-        return encodeTxnResponse(outcome, this.server.header(outcome.revision), this.arena);
+        const result = beforeNesting ? unnestRanges(outcome, beforeNesting) : outcome;
+        return encodeTxnResponse(result, this.server.header(outcome.revision), this.arena);
+      }
       default:
         return fail('a key-value request must return a key-value result');
     }
