@@ -18,6 +18,9 @@ const CASES: readonly (readonly [string, string, Retention | string | undefined]
   ['periodic', '2', { kind: 'periodic', periodMs: 7_200_000 }],
   ['periodic', '30m', { kind: 'periodic', periodMs: 1_800_000 }],
   ['revision', '0', undefined],
+  ['revision', '0s', undefined],
+  ['periodic', '1d', 'error parsing CompactionRetention: time: unknown unit "d" in duration "1d"'],
+  ['periodic', '0.5', 'error parsing CompactionRetention: time: missing unit in duration "0.5"'],
   ['revision', '1000', { kind: 'revision', revisions: 1000 }],
   [
     'revision',

@@ -20,9 +20,12 @@ export function retentionComplaint(read: OptionReader): string | undefined {
   if (text === '' || isCount(text)) return undefined;
   const durationMs = parseDurationMs(text);
   const quoted = JSON.stringify(text);
+  if (durationMs === 0) return undefined;
   if (durationMs === undefined) {
-    const isNumber = /^[-+]?\d{1,18}$/.test(text);
-    const reason = isNumber ? 'missing unit in duration' : 'invalid duration';
+    const unit = /^[-+]?\d{1,18}(?:\.\d+)?([a-z]*)$/i.exec(text)?.[1];
+    let reason = unit === '' ? 'missing unit in duration' : 'invalid duration';
+    if (unit && parseDurationMs(`1${unit}`) === undefined)
+      reason = `unknown unit "${unit}" in duration`;
     return `error parsing CompactionRetention: time: ${reason} ${quoted}`;
   }
   // etcd takes the nanoseconds of a duration for a count of revisions, and a negative one as it is.

@@ -22,7 +22,7 @@ import { scalingError } from './scaling-settings.js';
 import { certificateComplaint, clientTlsComplaint, tlsComplaint } from './tls-settings.js';
 import { oidcError, tokenComplaint } from './user-settings.js';
 
-const ELECTION_TIMEOUT_MS_MAX = 50_000;
+export const ELECTION_TIMEOUT_MS_MAX = 50_000;
 const REQUEST_BYTES_USUAL_MAX = 10 * 1024 ** 2;
 const QUOTA_BYTES_USUAL_MAX = 8 * 1024 ** 3;
 const TRACES_PER_MILLION_MAX = 1_000_000;

@@ -3,6 +3,7 @@
 
 import { parseDurationMs } from './flag-values.js';
 import type { OptionRow } from './option-row.js';
+import { ELECTION_TIMEOUT_MS_MAX } from './validation.js';
 
 type AdvisedRow = Pick<OptionRow, 'name' | 'type' | 'standard'>;
 
@@ -11,6 +12,8 @@ interface Unit {
   readonly name: string;
   /** In bytes or milliseconds. */
   readonly size: number;
+  /** A larger value fails the start, so it is no advice. */
+  readonly countMax?: number;
   readonly parse: (text: string) => number | undefined;
 }
 
@@ -26,6 +29,7 @@ const UNITS: readonly Unit[] = [
     flags: /^(heartbeat-interval|election-timeout)$/,
     name: 'milliseconds',
     size: 1,
+    countMax: ELECTION_TIMEOUT_MS_MAX,
     parse: parseTimeMs,
   },
   {
@@ -43,16 +47,30 @@ export function valueAdvice(row: AdvisedRow, text: string): string | undefined {
   return advice && `--${row.name}: ${advice}`;
 }
 
+/** `text` is neither a count nor a duration. */
+export function retentionAdvice(text: string): string {
+  const hours = /^\d*\.\d+$/.test(text) ? `${text}h` : text;
+  const durationMs = parseTimeMs(hours) ?? -1;
+  const example =
+    durationMs > 0 ? `; for ${hours}, write ${durationText(durationMs)}` : ', such as 24h';
+  return `--auto-compaction-retention: in the mode revision, give a whole number; in the mode periodic, whole hours or a duration in ms, s, m or h${example}`;
+}
+
 function adviceOf({ name, type, standard }: AdvisedRow, text: string): string | undefined {
   if (type === 'bool') return 'give true or false';
   if (type === 'duration') return durationAdvice(text);
   if (!INTEGER_TYPES.includes(type)) return undefined;
+  // Helm prints the large numbers of a values file in this way.
+  if (/^\d+(\.\d+)?e\+?\d+$/i.test(text) && Number.isSafeInteger(Number(text)))
+    return `give a number without an exponent (in Helm values, quote it); for ${text}, write ${Number(text)}`;
   const unit = UNITS.find(({ flags }) => flags.test(name));
   if (unit === undefined) return `give a whole number, such as ${standard}`;
   const count = (unit.parse(text) ?? Number.NaN) / unit.size;
   const expected = `give a number of ${unit.name} without a unit`;
-  if (!Number.isSafeInteger(count) || count < 0) return `${expected}, such as ${standard}`;
-  const binary = unit.parse === parseSizeBytes ? text.replace(/(?<=[kmgt])i?b?$/i, 'iB') : text;
+  if (!Number.isSafeInteger(count) || count < 0 || count > (unit.countMax ?? count))
+    return `${expected}, such as ${standard}`;
+  const binary =
+    unit.parse === parseSizeBytes ? text.toUpperCase().replace(/(?<=[KMGT])I?B?$/, 'iB') : text;
   return `${expected}; for ${binary}, write ${count}`;
 }
 
@@ -61,6 +79,10 @@ function durationAdvice(text: string): string {
   if (/^\d+(\.\d+)?$/.test(text)) return `${expected}, such as ${text}s or ${text}ms`;
   const durationMs = parseTimeMs(text);
   if (durationMs === undefined) return `${expected}, such as 30s`;
+  return `${expected}; for ${text}, write ${durationText(durationMs)}`;
+}
+
+function durationText(durationMs: number): string {
   const [unit, unitMs] = (
     [
       ['h', HOUR_MS],
@@ -68,7 +90,7 @@ function durationAdvice(text: string): string {
       ['s', 1000],
     ] as const
   ).find(([, ms]) => durationMs % ms === 0) ?? ['ms', 1];
-  return `${expected}; for ${text}, write ${durationMs / unitMs}${unit}`;
+  return `${durationMs / unitMs}${unit}`;
 }
 
 /** etcd's documentation means powers of 1024 by GB and MB, so the advice does too, and says so. */

@@ -11,7 +11,7 @@ import type { OptionRow, OptionType } from '../../config/option-row.js';
 import { OPTIONS } from '../../config/options.js';
 import { parseDurationMs } from '../../config/flag-values.js';
 import { expectedSyntax, valueComplaint } from '../../config/option-values.js';
-import { valueAdvice } from '../../config/value-advice.js';
+import { retentionAdvice, valueAdvice } from '../../config/value-advice.js';
 import type { YamlResult } from './yaml-text.js';
 
 export type ConfigFileResult =
@@ -183,6 +183,7 @@ function isRetentionCount({ name }: OptionRow, value: unknown): boolean {
 
 function adviceOf(row: OptionRow, value: unknown, goType: string): string | undefined {
   if (typeof value === 'object') return undefined;
+  if (row.name === 'auto-compaction-retention') return retentionAdvice(String(value));
   if (isText(goType)) return `${row.name}: put the value in quotes`;
   const isQuoted = typeof value === 'string' && valueComplaint(row, value) === undefined;
   if (isQuoted && goType !== '[]string') return `${row.name}: write the value without quotes`;

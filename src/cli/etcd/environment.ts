@@ -88,7 +88,9 @@ function isShadowed(
     log.warn('unrecognized environment variable', {
       'environment-variable': `${name}=${maskValue(name, value ?? '')}`,
     });
-    const hint = unknownOptionAdvice(name.slice(PREFIX.length), variableOf);
+    const hint = OPTIONS.some((row) => variableOf(row.name) === name)
+      ? `${name} is empty, so it has no effect`
+      : unknownOptionAdvice(name.slice(PREFIX.length), variableOf);
     if (hint !== undefined) log.warn(hint, { 'environment-variable': name });
   }
   return false;

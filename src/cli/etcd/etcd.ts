@@ -99,14 +99,14 @@ function startMember(start: Start, running: Running): void {
         log.fatal(`stopping the member: ${causeOf(error.message)}`, { error: error.message });
       else {
         log.fatal('stopping the member after an I/O error or a failed assertion', {
-          error: error.message,
+          ...withHint(error.message),
           stacktrace: error.stack,
         });
       }
       process.exit(1);
     },
     damaged: (error, hint) => {
-      log.fatal('the data directory is damaged', { hint, error });
+      log.fatal('the data directory is damaged', withHint(error, hint));
       process.exit(1);
     },
     restart: () => {

@@ -21,6 +21,8 @@ test('a value with a unit gets the unit of its flag, and the value to type', asy
     ['quota-backend-bytes', '8GB', 'bytes without a unit; for 8GiB, write 8589934592'],
     ['quota-backend-bytes', '8Gi', 'bytes without a unit; for 8GiB, write 8589934592'],
     ['max-request-bytes', '1.5M', 'for 1.5MiB, write 1572864'],
+    ['max-request-bytes', '10m', 'for 10MiB, write 10485760'],
+    ['heartbeat-interval', '10m', 'milliseconds without a unit, such as 100'],
     ['max-request-bytes', '512B', 'for 512B, write 512'],
     ['max-request-bytes', 'much', 'bytes without a unit, such as 1572864'],
     ['bootstrap-defrag-threshold-megabytes', '1GiB', 'MiB without a unit; for 1GiB, write 1024'],
@@ -49,6 +51,30 @@ test('a value with a unit gets the unit of its flag, and the value to type', asy
   assert.equal(hintOf('--listen-peer-urls=x'), undefined);
   assert.match(await logOf(FILE, {}, 'name: 1'), /name: put the value in quotes/);
   assert.match(await logOf(FILE, {}, 'max-wals: "1"'), /max-wals: write the value without quotes/);
+});
+
+test('a number with an exponent gets its digits', async () => {
+  const expected = /Helm.*for 8.589934592e\+09, write 8589934592/;
+  assert.match(hintOf('--quota-backend-bytes=8.589934592e+09'), expected);
+  assert.match(await logOf([], { ETCD_QUOTA_BACKEND_BYTES: '8.589934592e+09' }), expected);
+  assert.match(hintOf('--snapshot-count=1e+06'), /write 1000000$/);
+});
+
+test('an invalid retention gets the duration to type', async () => {
+  for (const [value, expected] of [
+    ['1d', /for 1d, write 24h/],
+    ['0.5', /for 0.5h, write 30m/],
+    ['-1', /such as 24h/],
+  ] as const) {
+    assert.match(await logOf([`--auto-compaction-retention=${value}`]), expected);
+    assert.match(await logOf(FILE, {}, `auto-compaction-retention: ${value}`), expected);
+  }
+});
+
+test('an empty variable is not taken for a misspelt one', async () => {
+  const log = await logOf([], { ETCD_CERTS_DIR: '' });
+  assert.match(log, /ETCD_CERTS_DIR is empty/);
+  assert.doesNotMatch(log, /did you mean/);
 });
 
 test(`every value that the advice computes has the syntax of its flag (SEED=${SEED})`, () => {

@@ -1,5 +1,7 @@
 // What to do about wrong flags, or an error of the discovery service. The errors themselves are Go etcd's, byte for byte.
 
+import { retentionAdvice } from '../../config/value-advice.js';
+
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [
     /^TLS key\/cert/,
@@ -19,6 +21,12 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+const NOT_UTF8 = 'string field contains invalid UTF-8';
+const NAME_HINT =
+  'Go etcd 3.5 and 3.6 accept a user or role name that is not UTF-8, which etcd-ts and Go etcd 3.7 cannot read. ' +
+  'If the cluster has such a member, run its version on this data directory, delete that user or role, and switch again: ' +
+  'see "Faults of 3.5 and 3.6" in docs/start/SWITCH_FROM_GO.md.';
+
 /** The start of an error, before its advice. Go etcd logs every failed start as `discovery failed`. */
 export function causeOf(error: string): string {
   return error.split(/[.;] |\n/, 1)[0];
@@ -26,6 +34,13 @@ export function causeOf(error: string): string {
 
 /** Log fields for `error`. */
 export function withHint(error: string, remedy?: string): { hint?: string; error: string } {
-  const hint = remedy ?? HINTS.find(([pattern]) => pattern.test(error))?.[1];
+  const advice = remedy ?? hintOf(error);
+  const hint = error.includes(NOT_UTF8) ? `${NAME_HINT} ${advice ?? ''}`.trim() : advice;
   return { ...(hint && { hint }), error };
+}
+
+function hintOf(error: string): string | undefined {
+  const retention = /^error parsing CompactionRetention: .*? duration "(.*?)"/.exec(error)?.[1];
+  if (retention !== undefined) return retentionAdvice(retention);
+  return HINTS.find(([pattern]) => pattern.test(error))?.[1];
 }
