@@ -101,6 +101,10 @@ test('the chart rejects values with which no member can start', { skip }, async 
   await render([`image.repository=etcd-ts:1,image.digest=sha256:${'5a'.repeat(32)}`]);
 });
 
+test("the chart accepts the value of a parent chart's condition", { skip }, async () => {
+  assert.deepEqual(await render(['enabled=true']), await render([]));
+});
+
 test('the notes warn of a volume that is too small for the quota', { skip }, async () => {
   assert.doesNotMatch(await notes('voters.storage=5Gi,replicas.storage=1Gi'), /storage/);
   assert.doesNotMatch(await notes('voters.storage=6e9'), /storage/);
