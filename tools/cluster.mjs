@@ -1,8 +1,9 @@
-// `npm run cluster`: three members on this machine, to try things out. Their logs come with their
-// names in front, their data lies in ./cluster.etcd, Ctrl-C ends them all; the next run goes on with
-// the same data. `--ports=2379,22379,32379` are the client ports (the peer port is the next one), as
-// many as there shall be members; all other arguments are flags for each of them.
+// `npm run cluster`: three local members, for trying things out. Their data and logs are stored in
+// ./cluster.etcd, and the next run continues with them. Ctrl-C stops all members.
+// `--ports=2379,22379,32379` are the client ports (the peer port is the next one), one for each
+// member. All other arguments are flags for every member.
 import { spawn } from 'node:child_process';
+import { createWriteStream, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT } from './install.mjs';
@@ -19,18 +20,33 @@ const initialCluster = members
   .join();
 const endpoints = ports.map((port) => `127.0.0.1:${port}`).join();
 
+const folder = join(cwd, 'cluster.etcd');
+const leaderFile = join(folder, 'leader.pid');
+mkdirSync(folder, { recursive: true });
+/** A member that fails prints this many of its last log lines. */
+const LAST_LINES = 3;
+
+let leader;
+function setLeader(member) {
+  leader = member;
+  if (member === undefined) return rmSync(leaderFile, { force: true });
+  writeFileSync(leaderFile, `${member.process.pid}\n`);
+  if (waiting <= 0) console.log(`${member.name} | is the leader`);
+}
+
 let waiting = members.length;
 function oneIsReady() {
   waiting -= 1;
   if (waiting > 0) return;
   const lines = members.map(
-    ({ name, port, peerPort, process: { pid } }) =>
-      `${name}: clients on 127.0.0.1:${port}, peers on ${peerPort}, process ${pid}`,
+    ({ name, port, process: { pid } }) =>
+      `  ${name}       127.0.0.1:${port}, process ${pid}${name === leader?.name ? ', leader' : ''}`,
   );
-  const first = `bin/etcdctl --endpoints=${endpoints} endpoint status -w table`;
-  console.log(
-    `\nThe cluster is ready. Press Ctrl-C to stop it.\n${lines.join('\n')}\nTry: ${first}\n`,
-  );
+  console.log(`The cluster is ready. Press Ctrl-C to stop it.
+${lines.join('\n')}
+  Console  http://127.0.0.1:${ports[0]}/console/
+  Logs     ${join(folder, 'm*.log')}
+  Try      bin/etcdctl --endpoints=${endpoints} endpoint status -w table`);
 }
 
 function start(member) {
@@ -50,16 +66,22 @@ function start(member) {
   // A terminal's Ctrl-C goes to a whole group: in their own ones they end only when we say so.
   const options = { cwd, stdio: ['ignore', 'pipe', 'pipe'], detached: true, windowsHide: true };
   member.process = spawn(process.execPath, program, options);
+  const log = createWriteStream(join(folder, `${name}.log`), { flags: 'a' });
+  let lastLines = [];
   for (const output of [member.process.stdout, member.process.stderr]) {
     createInterface({ input: output }).on('line', (line) => {
-      console.log(`${name} | ${line}`);
-      if (line.includes('"ready to serve client requests"')) oneIsReady();
+      log.write(`${line}\n`);
+      lastLines = [...lastLines, line].slice(-LAST_LINES);
+      if (line.includes(' became leader at term ')) setLeader(member);
+      if (line.includes('ready to serve client requests')) oneIsReady();
     });
   }
   return new Promise((resolve) => {
     member.process.on('close', (code, signal) => {
+      if (leader === member) setLeader(undefined);
+      for (const line of code ? lastLines : []) console.log(`${name} | ${line}`);
       console.log(`${name} | ended: ${signal ?? `exit code ${code}`}`);
-      resolve(code ?? 0);
+      log.end(() => resolve(code ?? 0));
     });
   });
 }

@@ -85,6 +85,8 @@ test('`npm run cluster`: three founders serve; a signal ends them all', async (t
   assert.deepEqual(await ended, [0, null]);
   for (const name of ['m1', 'm2', 'm3'])
     assert.match(output, new RegExp(`^${name} \\| ended`, 'm'));
+  assert.ok(output.includes(`http://127.0.0.1:${ports[0]}/console/`));
+  assert.doesNotMatch(output, /"level"/);
 });
 
 test('the three commands of docs/reference/MEMBERSHIP.md work as typed', async (t) => {

@@ -14,7 +14,7 @@ import { findOracles, ROOT, skipWithout } from '../harness/oracles.js';
 import { hasNamespaces } from '../harness/own-namespaces.js';
 import { blocksOf } from './blocks.js';
 import { complaintsAboutText } from './command-words.js';
-import { MANUAL, pagesIn } from './pages.js';
+import { MANUAL, pagesIn, sequenceOf } from './pages.js';
 import { CoreScope } from '../../src/client/core-scope.js';
 import { Scope } from '../../src/client/scope.js';
 
@@ -32,7 +32,8 @@ describe('commands of the pages', { concurrency: PAGES_AT_ONCE, skip }, () => {
   // The longest first, so that none is left alone at the end.
   pages.sort((a, b) => b.count - a.count);
   for (const { name } of pages.filter(({ count }) => count > 0)) {
-    test(name, async () => {
+    if (sequenceOf(name)[0] !== name) continue;
+    test(sequenceOf(name).join(', '), async () => {
       const { stdout } = await promisify(execFile)(process.execPath, [RUN, name]);
       console.log(stdout.trimEnd());
     });

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { ROOT } from '../harness/oracles.js';
 import { type Block, blocksOf, scriptText } from './blocks.js';
 import { complaintsAbout } from './command-words.js';
@@ -17,19 +17,23 @@ const BASH = ['bash', '-e', '-o', 'pipefail'];
 /** Whatever was left to go on in the shell itself. */
 const END_JOBS = `{ kill -KILL $(jobs -p); wait; } 2> /dev/null || true; echo '${MARK}'`;
 
+type PageBlock = Block & { readonly page: string };
+
 export class PageRun {
   private readonly name: string;
-  private readonly blocks: readonly Block[];
+  private readonly blocks: readonly PageBlock[];
   private readonly room = mkdtempSync(join(tmpdir(), 'etcd-page-'));
   private readonly folder = join(this.room, 'etcd-ts');
   private readonly surroundings: { cwd: string; env: NodeJS.ProcessEnv };
   private readonly shell: Shell;
-  private terminals: { readonly block: Block; readonly shell: Shell }[] = [];
+  private terminals: { readonly block: PageBlock; readonly shell: Shell }[] = [];
   private program: Shell | undefined;
 
-  constructor(name: string) {
-    this.name = name;
-    this.blocks = blocksOf(readFileSync(join(ROOT, name), 'utf8'));
+  constructor(pages: readonly string[]) {
+    this.name = pages.join(', ');
+    this.blocks = pages.flatMap((page) =>
+      blocksOf(readFileSync(join(ROOT, page), 'utf8')).map((block) => ({ ...block, page })),
+    );
     mkdirSync(this.folder);
     for (const entry of readdirSync(ROOT)) {
       if (!entry.startsWith('.')) symlinkSync(join(ROOT, entry), join(this.folder, entry));
@@ -63,7 +67,7 @@ export class PageRun {
     rmSync(this.room, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  private async do(block: Block): Promise<void> {
+  private async do(block: PageBlock): Promise<void> {
     const place = this.placeOf(block);
     if (block.way === 'end') await this.endTerminals();
     else if (block.way === 'words') assert.deepEqual(complaintsAbout(block), [], place);
@@ -76,12 +80,12 @@ export class PageRun {
     }
   }
 
-  private judge(block: Block, output: string): void {
+  private judge(block: PageBlock, output: string): void {
     const isRight = block.printed.length === 0 || shows(block.printed, output, true);
     assert.ok(isRight, `${this.placeOf(block)} prints something else:\n${output}`);
   }
 
-  private async runProgram(block: Block): Promise<void> {
+  private async runProgram(block: PageBlock): Promise<void> {
     const parts = this.blocks.filter(isProgram);
     const start = (): Shell => {
       const command = [process.execPath, writeProgram(parts, this.folder)];
@@ -106,7 +110,7 @@ export class PageRun {
   }
 
   /** The page goes on once this is there. */
-  private async openTerminal(block: Block, first: readonly string[]): Promise<void> {
+  private async openTerminal(block: PageBlock, first: readonly string[]): Promise<void> {
     const shell = new Shell(BASH, this.surroundings);
     this.terminals.push({ block, shell });
     shell.say(`. ${this.scriptOf(block)}`);
@@ -117,7 +121,7 @@ export class PageRun {
     );
   }
 
-  private async startEach(block: Block): Promise<void> {
+  private async startEach(block: PageBlock): Promise<void> {
     for (const line of block.text.trimEnd().split('\n')) {
       await this.openTerminal({ ...block, text: line }, READY);
       await this.endTerminals();
@@ -138,13 +142,13 @@ export class PageRun {
     await this.shell.do(END_JOBS, this.name);
   }
 
-  private scriptOf({ line, text }: Block): string {
-    const path = join(this.room, `line-${line}`);
+  private scriptOf({ page, line, text }: PageBlock): string {
+    const path = join(this.room, `${basename(page)}-${line}`);
     writeFileSync(path, scriptText(text));
     return path;
   }
 
-  private placeOf({ line }: Block): string {
-    return `${this.name}:${line}`;
+  private placeOf({ page, line }: PageBlock): string {
+    return `${page}:${line}`;
   }
 }

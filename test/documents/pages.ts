@@ -11,3 +11,13 @@ export function pagesIn(folder: string, recursive = false): string[] {
 }
 
 export const MANUAL: readonly string[] = pagesIn('docs', true);
+
+/** Pages that a reader follows in this order, in one shell and with the same servers. */
+const SEQUENCES: readonly (readonly string[])[] = [
+  ['docs/start/GETTING_STARTED.md', 'docs/start/TOUR.md'],
+];
+
+/** The pages that run together with `name`, in order. */
+export function sequenceOf(name: string): readonly string[] {
+  return SEQUENCES.find((names) => names.includes(name)) ?? [name];
+}

@@ -9,13 +9,15 @@ import { ROOT } from '../harness/oracles.js';
 import { cover, enterOwnNamespaces, run } from '../harness/own-namespaces.js';
 import { PageRun } from './page-run.js';
 import { blocksOf } from './blocks.js';
+import { sequenceOf } from './pages.js';
 
 const ADDRESS = /\b10\.\d+\.\d+\.\d+\b/g;
 
 const name = process.argv[2] ?? '';
 if (!enterOwnNamespaces()) throw new Error('namespaces cannot be made here');
 run('ip link set lo up');
-const text = readFileSync(join(ROOT, name), 'utf8');
+const pages = sequenceOf(name);
+const text = pages.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('\n');
 if (blocksOf(text).length === 0) throw new Error(`${name} has no code block to run`);
 const addresses = new Set(text.match(ADDRESS));
 for (const address of addresses) run(`ip address add ${address}/32 dev lo`);
@@ -23,7 +25,7 @@ for (const folder of ['/var/lib', '/var/log']) run(`mount -t tmpfs tmpfs ${folde
 cover(['/etc']);
 run('mkdir -p /etc/default /etc/systemd/system');
 
-const page = new PageRun(name);
+const page = new PageRun(pages);
 try {
   console.log(await page.run());
 } finally {
