@@ -49,10 +49,11 @@ export function valueAdvice(row: AdvisedRow, text: string): string | undefined {
 
 /** `text` is neither a count nor a duration. */
 export function retentionAdvice(text: string): string {
+  const digits = exponentAdvice(text);
+  if (digits !== undefined) return `--auto-compaction-retention: ${digits}`;
   const hours = /^\d*\.\d+$/.test(text) ? `${text}h` : text;
   const durationMs = parseTimeMs(hours) ?? -1;
-  const example =
-    durationMs > 0 ? `; for ${hours}, write ${durationText(durationMs)}` : ', such as 24h';
+  const example = durationMs > 0 ? `; for ${hours}, write ${durationText(durationMs)}` : '';
   return `--auto-compaction-retention: in the mode revision, give a whole number; in the mode periodic, whole hours or a duration in ms, s, m or h${example}`;
 }
 
@@ -60,9 +61,8 @@ function adviceOf({ name, type, standard }: AdvisedRow, text: string): string | 
   if (type === 'bool') return 'give true or false';
   if (type === 'duration') return durationAdvice(text);
   if (!INTEGER_TYPES.includes(type)) return undefined;
-  // Helm prints the large numbers of a values file in this way.
-  if (/^\d+(\.\d+)?e\+?\d+$/i.test(text) && Number.isSafeInteger(Number(text)))
-    return `give a number without an exponent (in Helm values, quote it); for ${text}, write ${Number(text)}`;
+  const digits = exponentAdvice(text);
+  if (digits !== undefined) return digits;
   const unit = UNITS.find(({ flags }) => flags.test(name));
   if (unit === undefined) return `give a whole number, such as ${standard}`;
   const count = (unit.parse(text) ?? Number.NaN) / unit.size;
@@ -72,6 +72,12 @@ function adviceOf({ name, type, standard }: AdvisedRow, text: string): string | 
   const binary =
     unit.parse === parseSizeBytes ? text.toUpperCase().replace(/(?<=[KMGT])I?B?$/, 'iB') : text;
   return `${expected}; for ${binary}, write ${count}`;
+}
+
+/** Helm prints the large numbers of a values file in this way. */
+function exponentAdvice(text: string): string | undefined {
+  if (!/^\d+(\.\d+)?e\+?\d+$/i.test(text) || !Number.isSafeInteger(Number(text))) return undefined;
+  return `give a number without an exponent (in Helm values, quote it); for ${text}, write ${Number(text)}`;
 }
 
 function durationAdvice(text: string): string {

@@ -115,3 +115,45 @@ test('a record is returned only for its revision, and the cache stays within its
     assert.equal(metrics.valueCacheBytes.value, 0);
   }
 });
+
+/** Reads each key twice, and returns whether all are cached then. An entry has 16 bytes more. */
+function admit(cache, ids, sizeBytes) {
+  const offer = (id) => cache.offer(id, at(id), new Uint8Array(sizeBytes));
+  return ids.every((id) => offer(id) === undefined && offer(id) !== undefined);
+}
+
+test('small records share a block, until half of it is outdated', () => {
+  const { cache, metrics } = cacheOf(8003);
+  assert.ok(admit(cache, [1, 2, 3, 4], 234));
+  assert.deepEqual([metrics.valueCacheBytes.value, metrics.valueCacheMisses.value], [1000, 8]);
+  assert.ok(admit(cache, [5], 234));
+  cache.drop(1);
+  assert.deepEqual([metrics.valueCacheBytes.value, cache.has(3)], [2000, true]);
+  cache.drop(2);
+  assert.deepEqual([metrics.valueCacheBytes.value, cache.has(3)], [1000, false]);
+  assert.ok(admit(cache, [1], 234));
+  assert.equal(metrics.valueCacheBytes.value, 1000);
+  cache.close();
+  assert.equal(admit(cache, [6], 234), false);
+});
+
+test('only a record that a response references gets a block of its own', () => {
+  const { cache, metrics } = cacheOf(4_000_000);
+  assert.ok(admit(cache, [1], 4097));
+  assert.equal(metrics.valueCacheBytes.value, 4113);
+  assert.ok(admit(cache, [2], 4096));
+  assert.equal(metrics.valueCacheBytes.value, 4113 + 262_144);
+});
+
+test('a full cache admits every 16th record, in place of the oldest', () => {
+  assert.ok(admit(cacheOf(5016).cache, [1], 5000));
+  const { cache } = cacheOf(2 * 5016);
+  assert.ok(admit(cache, [1, 2], 5000));
+  const ids = Array.from({ length: 32 }, (_, i) => 3 + i);
+  assert.deepEqual(
+    ids.slice(0, 31).filter((id) => admit(cache, [id], 5000)),
+    [18],
+  );
+  assert.deepEqual([cache.has(1), cache.has(2)], [false, true]);
+  assert.ok(admit(cache, [34], 5000));
+});

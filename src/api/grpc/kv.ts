@@ -52,7 +52,7 @@ import {
   writeTraced,
 } from './traced-work.js';
 import { discardedError, LargeReads, responseOfWrite } from './large-responses.js';
-import { nestRanges, unnestRanges } from '../nested-ranges.js';
+import { addProbes, removeProbes } from '../range-probes.js';
 import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
@@ -245,8 +245,8 @@ class KvService {
   }
 
   private proposeTxn(request: TxnRequest, call: ServerCall, bytes: Uint8Array): void {
-    const nested = nestRanges(request, this.server.state);
-    if (nested) this.proposeForValues(RequestKind.txn, call, encodeTxnRequest(nested), request);
+    const probed = addProbes(request, this.server.state);
+    if (probed) this.proposeForValues(RequestKind.txn, call, encodeTxnRequest(probed), request);
     else if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes);
     else this.propose(RequestKind.txn, call, bytes);
   }
@@ -284,11 +284,11 @@ class KvService {
     kind: number,
     call: ServerCall,
     bytes: Uint8Array,
-    beforeNesting?: TxnRequest,
+    unprobed?: TxnRequest,
   ): void {
     if (call.reserve('write'))
-      this.propose(kind, call, bytes, responseOfWrite(call, this.server.options), beforeNesting);
-    else call.whenRoom(() => this.proposeForValues(kind, call, bytes, beforeNesting));
+      this.propose(kind, call, bytes, responseOfWrite(call, this.server.options), unprobed);
+    else call.whenRoom(() => this.proposeForValues(kind, call, bytes, unprobed));
   }
 
   private propose(
@@ -296,11 +296,11 @@ class KvService {
     call: ServerCall,
     bytes: Uint8Array,
     response?: ResponseOptions,
-    beforeNesting?: TxnRequest,
+    unprobed?: TxnRequest,
   ): void {
     writeFor(this.server, call, { kind, bytes, response }, (outcome) => {
       if (outcome === Errors.userEmpty) call.fail(this.refusalOfStranger(kind, bytes));
-      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome, call, beforeNesting));
+      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome, call, unprobed));
     });
   }
 
@@ -315,7 +315,7 @@ class KvService {
   private encode(
     outcome: Applied,
     call: ServerCall,
-    beforeNesting: TxnRequest | undefined,
+    unprobed: TxnRequest | undefined,
   ): readonly Uint8Array[] | EtcdError {
     switch (outcome.kind) {
       case 'put': {
@@ -327,7 +327,7 @@ class KvService {
         return encodeDeleteRangeResponse(outcome, this.server.header(outcome.revision), this.arena);
       case 'txn': {
         if (outcome.isDiscarded) return discardedError(outcome, this.server.options);
-        const result = beforeNesting ? unnestRanges(outcome, beforeNesting) : outcome;
+        const result = unprobed ? removeProbes(outcome, unprobed) : outcome;
         return encodeTxnResponse(result, this.server.header(outcome.revision), this.arena);
       }
       default:

@@ -58,13 +58,14 @@ test('a number with an exponent gets its digits', async () => {
   assert.match(hintOf('--quota-backend-bytes=8.589934592e+09'), expected);
   assert.match(await logOf([], { ETCD_QUOTA_BACKEND_BYTES: '8.589934592e+09' }), expected);
   assert.match(hintOf('--snapshot-count=1e+06'), /write 1000000$/);
+  assert.match(await logOf(['--auto-compaction-retention=1e+06']), /write 1000000/);
 });
 
 test('an invalid retention gets the duration to type', async () => {
   for (const [value, expected] of [
     ['1d', /for 1d, write 24h/],
     ['0.5', /for 0.5h, write 30m/],
-    ['-1', /such as 24h/],
+    ['-1', /a duration in ms, s, m or h/],
   ] as const) {
     assert.match(await logOf([`--auto-compaction-retention=${value}`]), expected);
     assert.match(await logOf(FILE, {}, `auto-compaction-retention: ${value}`), expected);
