@@ -95,11 +95,22 @@ export function bundledLibraries() {
   return librariesIn([...Object.keys(BUNDLES), 'console', 'password-worker']);
 }
 
-/** A string literal with the password worker and bcryptjs as one script. */
+/** Inlines the file that bcrypt-library.ts reads from node_modules. */
+const BCRYPT_LIBRARY = {
+  name: 'bcrypt-library',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /bcrypt-library\.ts$/ }, () => ({
+      contents: "export { default as BCRYPT_LIBRARY } from 'hash-wasm/dist/bcrypt.umd.min.js';",
+    })),
+};
+
+/** A string literal with the password worker and its libraries as one script. */
 async function passwordWorkerLiteral() {
   const { outputFiles, metafile } = await build({
     ...BUNDLE_SETTINGS,
     entryPoints: ['src/host/node/password-worker.ts'],
+    plugins: [BCRYPT_LIBRARY],
+    loader: { '.umd.min.js': 'text' },
     minify: true,
     metafile: true,
     write: false,
