@@ -5,7 +5,7 @@
 // A file appears by rename after fsync, so concurrent starts and power loss leave no partial one.
 // V8 compares only the length of the source and does not check the bytecode, so a file is:
 //
-//   a copy of the source | CRC-32 of the bytecode | the bytecode
+//   CRC-32 of the source and the bytecode | the bytecode
 //
 // If anything fails, the program starts from its source.
 const fs = require('node:fs');
@@ -16,8 +16,9 @@ const { crc32 } = require('node:zlib');
 /** Older files are deleted. They belong to other versions of Node or other installations. */
 const FILES_MAX = 32;
 /** Commands that scripts and probes run often. A cache of their functions alone loads much faster. */
-const OWN_CACHE = /^(put|get|del|endpoint)$/;
+const OWN_CACHE = ['put', 'get', 'del', 'txn', 'lease', 'member', 'endpoint'];
 const CHECKSUM_BYTES = 4;
+const createRequire = (path) => module.constructor.createRequire(path);
 const uid = process.geteuid?.();
 
 function cacheFolder() {
@@ -40,10 +41,29 @@ function isPrivate(stats) {
   return uid === undefined || (stats.uid === uid && (stats.mode & 0o077) === 0);
 }
 
+/** Reads the bundle into the body of a function. Joining strings would copy it once more. */
+function readSource(bundle) {
+  const [head, tail] = ['(function (require, __filename, __dirname) {', '\n})'];
+  const file = fs.openSync(bundle);
+  try {
+    const { size } = fs.fstatSync(file);
+    const source = Buffer.allocUnsafe(head.length + size + tail.length);
+    if (fs.readSync(file, source, head.length, size) < size) throw new Error('short read');
+    source.write(head);
+    source.write(tail, head.length + size);
+    return source;
+  } finally {
+    fs.closeSync(file);
+  }
+}
+
 /** The build keeps these bundles ASCII, which decodes fastest as Latin-1. */
 function compile(bundle, source, cachedData) {
-  const wrapped = `(function (require, __filename, __dirname) {${source.toString('latin1')}\n})`;
-  return new Script(wrapped, { filename: bundle, cachedData });
+  return new Script(source.toString('latin1'), { filename: bundle, cachedData });
+}
+
+function checksumOf(source, bytecode) {
+  return crc32(bytecode, crc32(source));
 }
 
 /** Returns undefined if the file is missing or unusable. */
@@ -57,9 +77,8 @@ function readCache(path, bundle, source) {
   } finally {
     fs.closeSync(file);
   }
-  if (!source.equals(cache.subarray(0, source.length))) return undefined;
-  const bytecode = cache.subarray(source.length + CHECKSUM_BYTES);
-  if (bytecode.length === 0 || cache.readUInt32LE(source.length) !== crc32(bytecode))
+  const bytecode = cache.subarray(CHECKSUM_BYTES);
+  if (bytecode.length === 0 || cache.readUInt32LE() !== checksumOf(source, bytecode))
     return undefined;
   const script = compile(bundle, source, bytecode);
   // Compiling the same source again would reuse this script, so the next run writes the file.
@@ -97,8 +116,8 @@ function writeCache(path, source, getScript) {
     const script = getScript();
     const bytecode = script.createCachedData();
     const checksum = Buffer.alloc(CHECKSUM_BYTES);
-    checksum.writeUInt32LE(crc32(bytecode));
-    fs.writeFileSync(file, Buffer.concat([source, checksum, bytecode]));
+    checksum.writeUInt32LE(checksumOf(source, bytecode));
+    fs.writeFileSync(file, Buffer.concat([checksum, bytecode]));
     fs.fsyncSync(file);
     fs.renameSync(temporary, path);
     removeOldest(dirname(path));
@@ -121,9 +140,9 @@ function cachedScript(name, bundle) {
     const folder = cacheFolder();
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
     if (!isPrivate(fs.lstatSync(folder))) return undefined;
-    const command = name === 'etcdctl' && process.argv.find((arg) => OWN_CACHE.test(arg));
+    const command = name === 'etcdctl' && process.argv.find((arg) => OWN_CACHE.includes(arg));
     const path = join(folder, cacheName(command ? `${name}-${command}` : name, bundle));
-    const source = fs.readFileSync(bundle);
+    const source = readSource(bundle);
     const cached = readCache(path, bundle, source);
     if (cached !== undefined) return cached;
     if (command) return compileAndSaveAtExit(path, bundle, source);
@@ -134,13 +153,22 @@ function cachedScript(name, bundle) {
 }
 
 /** Built-in modules that take milliseconds to load, and that most commands never use. */
-const RARELY_USED = /^node:(child_process|crypto|dns|fs\/promises|os|tls|worker_threads)$/;
+const RARELY_USED = new Set([
+  'node:child_process',
+  'node:crypto',
+  'node:dns',
+  'node:fs/promises',
+  'node:os',
+  'node:tls',
+  'node:worker_threads',
+]);
 
 /** A bundle reads an import from its module object at each use, so loading can wait until then. */
-function lazily(load) {
+function lazyRequire(bundle) {
+  const load = (name) => process.getBuiltinModule(name) ?? createRequire(bundle)(name);
   const deferred = (name) =>
     new Proxy({}, { get: (_, key) => load(name)[key], ownKeys: () => Object.keys(load(name)) });
-  return Object.assign((name) => (RARELY_USED.test(name) ? deferred(name) : load(name)), load);
+  return (name) => (RARELY_USED.has(name) ? deferred(name) : load(name));
 }
 
 /** Returns false if the caller must load the program itself. */
@@ -153,8 +181,8 @@ function runCached(name) {
   const wantsMap = process.sourceMapsEnabled || process.env.NODE_V8_COVERAGE;
   if (wantsMap && fs.existsSync(`${bundle}.map`)) return false;
   const main = cachedScript(name, bundle)?.runInThisContext();
-  const load = module.constructor.createRequire(bundle);
-  main?.(name === 'etcdctl' ? lazily(load) : load, bundle, dirname(bundle));
+  const load = name === 'etcdctl' ? lazyRequire(bundle) : createRequire(bundle);
+  main?.(load, bundle, dirname(bundle));
   return main !== undefined;
 }
 

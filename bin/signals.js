@@ -37,3 +37,16 @@ if (process.pid === 1) {
     });
   }
 }
+
+/**
+ * Node runs listeners from the event loop, so a SIGINT that arrives while the program loads reaches
+ * the listener that its command adds. If there is none, the signal has its default effect.
+ */
+function deferInterrupt() {
+  if (process.pid === 1 || process.platform === 'win32') return;
+  process.once('SIGINT', () => {
+    if (process.listenerCount('SIGINT') === 0) process.kill(process.pid, 'SIGINT');
+  });
+}
+
+module.exports = { deferInterrupt };

@@ -147,6 +147,10 @@ async function settingsOf(name) {
       return { plugins: [INLINED_FILES, RECORD_YAML] };
     case 'etcdctl.cjs':
       return {
+        // V8 loads the code cache faster with short names. A crash prints its line, so lines are short.
+        minify: true,
+        lineLimit: 200,
+        alias: { 'node:perf_hooks': './tools/bundles/uptime-clock.mjs' },
         plugins: [
           separateBundle(/\/snapshot-commands\.js$/, './snapshot-commands.cjs'),
           RECORD_YAML,

@@ -60,6 +60,41 @@ export interface MessageDescription<M extends object = object> {
   decode(bytes: Uint8Array): M;
 }
 
+type MessageParts<M extends object> = Omit<MessageDescription<M>, 'fields'> & {
+  readonly fields: () => readonly FieldDescription[];
+};
+
+/** The fields are created on first use. Creating those of all messages costs a start 4 ms. */
+export function describeMessage<M extends object>(parts: MessageParts<M>): MessageDescription<M> {
+  return new LazyDescription(parts);
+}
+
+class LazyDescription<M extends object> implements MessageDescription<M> {
+  readonly name: string;
+  readonly syntax: MessageDescription['syntax'];
+  readonly since: string | undefined;
+  readonly create: () => M;
+  readonly encode: (message: M) => Uint8Array;
+  readonly decode: (bytes: Uint8Array) => M;
+  private readonly createFields: () => readonly FieldDescription[];
+  private createdFields: readonly FieldDescription[] | undefined;
+
+  constructor(parts: MessageParts<M>) {
+    this.name = parts.name;
+    this.syntax = parts.syntax;
+    this.since = parts.since;
+    this.create = parts.create;
+    this.encode = parts.encode;
+    this.decode = parts.decode;
+    this.createFields = parts.fields;
+  }
+
+  get fields(): readonly FieldDescription[] {
+    this.createdFields ??= this.createFields();
+    return this.createdFields;
+  }
+}
+
 export interface EnumDescription {
   readonly name: string;
   readonly since: string | undefined;

@@ -37,17 +37,17 @@ export function emitDescription(
   const rows: string[] = [];
   for (const field of message.fields) rows.push(...emitField(field, schema, needs));
   return [
-    `export const ${name}Description: DescriptionOf<${name}> = {`,
+    `export const ${name}Description: DescriptionOf<${name}> = /* @__PURE__ */ describeMessage({`,
     `  name: '${message.package}.${message.name}',`,
     `  syntax: '${message.syntax}',`,
     `  since: ${quoted(message.since)},`,
     `  create: new${name},`,
     `  encode: encode${name},`,
     `  decode: decode${name},`,
-    rows.length === 0 ? '  fields: [],' : '  fields: [',
+    rows.length === 0 ? '  fields: () => [],' : '  fields: () => [',
     ...rows,
     ...(rows.length === 0 ? [] : ['  ],']),
-    '};',
+    '});',
     '',
   ];
 }

@@ -50,7 +50,11 @@ function head(messages: readonly MessageSchema[]): string[] {
 }
 
 const RUNTIME = ['Reader', 'type Writer', 'writerOf', 'written'];
-const DESCRIPTION = ['type EnumDescription', 'type MessageDescription as DescriptionOf'];
+const DESCRIPTION = [
+  'describeMessage',
+  'type EnumDescription',
+  'type MessageDescription as DescriptionOf',
+];
 
 function emitImports(imports: Imports, body: string): string[] {
   const lines: string[] = [];

@@ -29,5 +29,6 @@ runToExit({
   outputs,
   callOf: (parts) => new Invocation(parts, { ...outputs, input, environment: process.env }),
   failureOf,
-  close: (call) => call.close(),
+  // The process usually exits first, which saves 3 ms. With a slow reader of its output, it does not.
+  close: (call) => void setImmediate(() => call.close()),
 });

@@ -34,6 +34,7 @@ export type RawField<Field> = Field extends Uint8Array
       ? RawRequest<Field>
       : Field;
 
+const REQUEST_TYPES = new Map(METHODS.map(({ path, request }) => [path, request]));
 const NOT_A_BYTE = /[\u0100-\uffff]/;
 const asEnumNumber = numberWhere('an enum name or number', (value) => (value | 0) === value);
 
@@ -42,7 +43,7 @@ export function checkedMethods<Table extends Record<string, Codecs<object, unkno
   table: Table,
 ): Table {
   const entries = Object.entries(table).map(([name, method]) => {
-    const type = METHODS.find(({ path }) => path === method.path)?.request;
+    const type = REQUEST_TYPES.get(method.path);
     if (type === undefined) return [name, method];
     return [
       name,

@@ -5,7 +5,7 @@
 
 import { type Arena } from '../../base/arena.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeText } from '../utf8.js';
 import { sizeBlock, sizeVarint } from '../varint.js';
@@ -87,14 +87,14 @@ export function mergeUserAddOptions(m: UserAddOptions, r: Reader): void {
   }
 }
 
-export const UserAddOptionsDescription: DescriptionOf<UserAddOptions> = {
+export const UserAddOptionsDescription: DescriptionOf<UserAddOptions> = /* @__PURE__ */ describeMessage({
   name: 'authpb.UserAddOptions',
   syntax: 'proto3',
   since: undefined,
   create: newUserAddOptions,
   encode: encodeUserAddOptions,
   decode: decodeUserAddOptions,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'no_password',
@@ -111,7 +111,7 @@ export const UserAddOptionsDescription: DescriptionOf<UserAddOptions> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface User {
   name: Uint8Array;
@@ -218,14 +218,14 @@ export function mergeUser(m: User, r: Reader): void {
   }
 }
 
-export const UserDescription: DescriptionOf<User> = {
+export const UserDescription: DescriptionOf<User> = /* @__PURE__ */ describeMessage({
   name: 'authpb.User',
   syntax: 'proto3',
   since: undefined,
   create: newUser,
   encode: encodeUser,
   decode: decodeUser,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -287,7 +287,7 @@ export const UserDescription: DescriptionOf<User> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Permission {
   permType: number;
@@ -374,14 +374,14 @@ export function mergePermission(m: Permission, r: Reader): void {
   }
 }
 
-export const PermissionDescription: DescriptionOf<Permission> = {
+export const PermissionDescription: DescriptionOf<Permission> = /* @__PURE__ */ describeMessage({
   name: 'authpb.Permission',
   syntax: 'proto3',
   since: undefined,
   create: newPermission,
   encode: encodePermission,
   decode: decodePermission,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'permType',
@@ -428,7 +428,7 @@ export const PermissionDescription: DescriptionOf<Permission> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Role {
   name: Uint8Array;
@@ -511,14 +511,14 @@ export function mergeRole(m: Role, r: Reader): void {
   }
 }
 
-export const RoleDescription: DescriptionOf<Role> = {
+export const RoleDescription: DescriptionOf<Role> = /* @__PURE__ */ describeMessage({
   name: 'authpb.Role',
   syntax: 'proto3',
   since: undefined,
   create: newRole,
   encode: encodeRole,
   decode: decodeRole,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -550,4 +550,4 @@ export const RoleDescription: DescriptionOf<Role> = {
       since: undefined,
     },
   ],
-};
+});

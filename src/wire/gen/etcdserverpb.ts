@@ -5,7 +5,7 @@
 
 import { type Arena } from '../../base/arena.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeText } from '../utf8.js';
 import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
@@ -246,14 +246,14 @@ export function mergeResponseHeader(m: ResponseHeader, r: Reader): void {
   }
 }
 
-export const ResponseHeaderDescription: DescriptionOf<ResponseHeader> = {
+export const ResponseHeaderDescription: DescriptionOf<ResponseHeader> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.ResponseHeader',
   syntax: 'proto3',
   since: '3.0',
   create: newResponseHeader,
   encode: encodeResponseHeader,
   decode: decodeResponseHeader,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'cluster_id',
@@ -315,7 +315,7 @@ export const ResponseHeaderDescription: DescriptionOf<ResponseHeader> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface RangeRequest {
   key: string;
@@ -522,14 +522,14 @@ export function mergeRangeRequest(m: RangeRequest, r: Reader): void {
   }
 }
 
-export const RangeRequestDescription: DescriptionOf<RangeRequest> = {
+export const RangeRequestDescription: DescriptionOf<RangeRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.RangeRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newRangeRequest,
   encode: encodeRangeRequest,
   decode: decodeRangeRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -726,7 +726,7 @@ export const RangeRequestDescription: DescriptionOf<RangeRequest> = {
       since: '3.1',
     },
   ],
-};
+});
 
 export interface RangeResponse {
   header: ResponseHeader | undefined;
@@ -839,14 +839,14 @@ export function mergeRangeResponse(m: RangeResponse, r: Reader): void {
   }
 }
 
-export const RangeResponseDescription: DescriptionOf<RangeResponse> = {
+export const RangeResponseDescription: DescriptionOf<RangeResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.RangeResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newRangeResponse,
   encode: encodeRangeResponse,
   decode: decodeRangeResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -908,7 +908,7 @@ export const RangeResponseDescription: DescriptionOf<RangeResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface PutRequest {
   key: string;
@@ -1031,14 +1031,14 @@ export function mergePutRequest(m: PutRequest, r: Reader): void {
   }
 }
 
-export const PutRequestDescription: DescriptionOf<PutRequest> = {
+export const PutRequestDescription: DescriptionOf<PutRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.PutRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newPutRequest,
   encode: encodePutRequest,
   decode: decodePutRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -1130,7 +1130,7 @@ export const PutRequestDescription: DescriptionOf<PutRequest> = {
       since: '3.2',
     },
   ],
-};
+});
 
 export interface PutResponse {
   header: ResponseHeader | undefined;
@@ -1217,14 +1217,14 @@ export function mergePutResponse(m: PutResponse, r: Reader): void {
   }
 }
 
-export const PutResponseDescription: DescriptionOf<PutResponse> = {
+export const PutResponseDescription: DescriptionOf<PutResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.PutResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newPutResponse,
   encode: encodePutResponse,
   decode: decodePutResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -1256,7 +1256,7 @@ export const PutResponseDescription: DescriptionOf<PutResponse> = {
       since: '3.1',
     },
   ],
-};
+});
 
 export interface DeleteRangeRequest {
   key: string;
@@ -1343,14 +1343,14 @@ export function mergeDeleteRangeRequest(m: DeleteRangeRequest, r: Reader): void 
   }
 }
 
-export const DeleteRangeRequestDescription: DescriptionOf<DeleteRangeRequest> = {
+export const DeleteRangeRequestDescription: DescriptionOf<DeleteRangeRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DeleteRangeRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newDeleteRangeRequest,
   encode: encodeDeleteRangeRequest,
   decode: decodeDeleteRangeRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -1397,7 +1397,7 @@ export const DeleteRangeRequestDescription: DescriptionOf<DeleteRangeRequest> = 
       since: '3.1',
     },
   ],
-};
+});
 
 export interface DeleteRangeResponse {
   header: ResponseHeader | undefined;
@@ -1498,14 +1498,14 @@ export function mergeDeleteRangeResponse(m: DeleteRangeResponse, r: Reader): voi
   }
 }
 
-export const DeleteRangeResponseDescription: DescriptionOf<DeleteRangeResponse> = {
+export const DeleteRangeResponseDescription: DescriptionOf<DeleteRangeResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DeleteRangeResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newDeleteRangeResponse,
   encode: encodeDeleteRangeResponse,
   decode: decodeDeleteRangeResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -1552,7 +1552,7 @@ export const DeleteRangeResponseDescription: DescriptionOf<DeleteRangeResponse> 
       since: '3.1',
     },
   ],
-};
+});
 
 export interface RequestOp {
   requestRange: RangeRequest | undefined;
@@ -1687,14 +1687,14 @@ export function mergeRequestOp(m: RequestOp, r: Reader): void {
   }
 }
 
-export const RequestOpDescription: DescriptionOf<RequestOp> = {
+export const RequestOpDescription: DescriptionOf<RequestOp> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.RequestOp',
   syntax: 'proto3',
   since: '3.0',
   create: newRequestOp,
   encode: encodeRequestOp,
   decode: decodeRequestOp,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'request_range',
@@ -1756,7 +1756,7 @@ export const RequestOpDescription: DescriptionOf<RequestOp> = {
       since: '3.3',
     },
   ],
-};
+});
 
 export interface ResponseOp {
   responseRange: RangeResponse | undefined;
@@ -1891,14 +1891,14 @@ export function mergeResponseOp(m: ResponseOp, r: Reader): void {
   }
 }
 
-export const ResponseOpDescription: DescriptionOf<ResponseOp> = {
+export const ResponseOpDescription: DescriptionOf<ResponseOp> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.ResponseOp',
   syntax: 'proto3',
   since: '3.0',
   create: newResponseOp,
   encode: encodeResponseOp,
   decode: decodeResponseOp,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'response_range',
@@ -1960,7 +1960,7 @@ export const ResponseOpDescription: DescriptionOf<ResponseOp> = {
       since: '3.3',
     },
   ],
-};
+});
 
 export interface Compare {
   result: number;
@@ -2139,14 +2139,14 @@ export function mergeCompare(m: Compare, r: Reader): void {
   }
 }
 
-export const CompareDescription: DescriptionOf<Compare> = {
+export const CompareDescription: DescriptionOf<Compare> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.Compare',
   syntax: 'proto3',
   since: '3.0',
   create: newCompare,
   encode: encodeCompare,
   decode: decodeCompare,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'result',
@@ -2283,7 +2283,7 @@ export const CompareDescription: DescriptionOf<Compare> = {
       since: '3.3',
     },
   ],
-};
+});
 
 export interface TxnRequest {
   compare: Compare[];
@@ -2394,14 +2394,14 @@ export function mergeTxnRequest(m: TxnRequest, r: Reader): void {
   }
 }
 
-export const TxnRequestDescription: DescriptionOf<TxnRequest> = {
+export const TxnRequestDescription: DescriptionOf<TxnRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.TxnRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newTxnRequest,
   encode: encodeTxnRequest,
   decode: decodeTxnRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'compare',
@@ -2448,7 +2448,7 @@ export const TxnRequestDescription: DescriptionOf<TxnRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TxnResponse {
   header: ResponseHeader | undefined;
@@ -2549,14 +2549,14 @@ export function mergeTxnResponse(m: TxnResponse, r: Reader): void {
   }
 }
 
-export const TxnResponseDescription: DescriptionOf<TxnResponse> = {
+export const TxnResponseDescription: DescriptionOf<TxnResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.TxnResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newTxnResponse,
   encode: encodeTxnResponse,
   decode: decodeTxnResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -2603,7 +2603,7 @@ export const TxnResponseDescription: DescriptionOf<TxnResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface CompactionRequest {
   revision: number;
@@ -2678,14 +2678,14 @@ export function mergeCompactionRequest(m: CompactionRequest, r: Reader): void {
   }
 }
 
-export const CompactionRequestDescription: DescriptionOf<CompactionRequest> = {
+export const CompactionRequestDescription: DescriptionOf<CompactionRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.CompactionRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newCompactionRequest,
   encode: encodeCompactionRequest,
   decode: decodeCompactionRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'revision',
@@ -2717,7 +2717,7 @@ export const CompactionRequestDescription: DescriptionOf<CompactionRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface CompactionResponse {
   header: ResponseHeader | undefined;
@@ -2786,14 +2786,14 @@ export function mergeCompactionResponse(m: CompactionResponse, r: Reader): void 
   }
 }
 
-export const CompactionResponseDescription: DescriptionOf<CompactionResponse> = {
+export const CompactionResponseDescription: DescriptionOf<CompactionResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.CompactionResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newCompactionResponse,
   encode: encodeCompactionResponse,
   decode: decodeCompactionResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -2810,7 +2810,7 @@ export const CompactionResponseDescription: DescriptionOf<CompactionResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface RangeStreamResponse {
   rangeResponse: RangeResponse | undefined;
@@ -2879,14 +2879,14 @@ export function mergeRangeStreamResponse(m: RangeStreamResponse, r: Reader): voi
   }
 }
 
-export const RangeStreamResponseDescription: DescriptionOf<RangeStreamResponse> = {
+export const RangeStreamResponseDescription: DescriptionOf<RangeStreamResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.RangeStreamResponse',
   syntax: 'proto3',
   since: '3.7',
   create: newRangeStreamResponse,
   encode: encodeRangeStreamResponse,
   decode: decodeRangeStreamResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'range_response',
@@ -2903,7 +2903,7 @@ export const RangeStreamResponseDescription: DescriptionOf<RangeStreamResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface WatchRequest {
   createRequest: WatchCreateRequest | undefined;
@@ -3014,14 +3014,14 @@ export function mergeWatchRequest(m: WatchRequest, r: Reader): void {
   }
 }
 
-export const WatchRequestDescription: DescriptionOf<WatchRequest> = {
+export const WatchRequestDescription: DescriptionOf<WatchRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.WatchRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newWatchRequest,
   encode: encodeWatchRequest,
   decode: decodeWatchRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'create_request',
@@ -3068,7 +3068,7 @@ export const WatchRequestDescription: DescriptionOf<WatchRequest> = {
       since: '3.4',
     },
   ],
-};
+});
 
 export interface WatchCreateRequest {
   key: string;
@@ -3229,14 +3229,14 @@ export function mergeWatchCreateRequest(m: WatchCreateRequest, r: Reader): void 
   }
 }
 
-export const WatchCreateRequestDescription: DescriptionOf<WatchCreateRequest> = {
+export const WatchCreateRequestDescription: DescriptionOf<WatchCreateRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.WatchCreateRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newWatchCreateRequest,
   encode: encodeWatchCreateRequest,
   decode: decodeWatchCreateRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -3358,7 +3358,7 @@ export const WatchCreateRequestDescription: DescriptionOf<WatchCreateRequest> = 
       since: '3.4',
     },
   ],
-};
+});
 
 export interface WatchCancelRequest {
   watchId: bigint;
@@ -3421,14 +3421,14 @@ export function mergeWatchCancelRequest(m: WatchCancelRequest, r: Reader): void 
   }
 }
 
-export const WatchCancelRequestDescription: DescriptionOf<WatchCancelRequest> = {
+export const WatchCancelRequestDescription: DescriptionOf<WatchCancelRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.WatchCancelRequest',
   syntax: 'proto3',
   since: '3.1',
   create: newWatchCancelRequest,
   encode: encodeWatchCancelRequest,
   decode: decodeWatchCancelRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'watch_id',
@@ -3445,7 +3445,7 @@ export const WatchCancelRequestDescription: DescriptionOf<WatchCancelRequest> = 
       since: '3.1',
     },
   ],
-};
+});
 
 export interface WatchProgressRequest {
 }
@@ -3486,15 +3486,15 @@ export function mergeWatchProgressRequest(_m: WatchProgressRequest, r: Reader): 
   }
 }
 
-export const WatchProgressRequestDescription: DescriptionOf<WatchProgressRequest> = {
+export const WatchProgressRequestDescription: DescriptionOf<WatchProgressRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.WatchProgressRequest',
   syntax: 'proto3',
   since: '3.4',
   create: newWatchProgressRequest,
   encode: encodeWatchProgressRequest,
   decode: decodeWatchProgressRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface WatchResponse {
   header: ResponseHeader | undefined;
@@ -3655,14 +3655,14 @@ export function mergeWatchResponse(m: WatchResponse, r: Reader): void {
   }
 }
 
-export const WatchResponseDescription: DescriptionOf<WatchResponse> = {
+export const WatchResponseDescription: DescriptionOf<WatchResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.WatchResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newWatchResponse,
   encode: encodeWatchResponse,
   decode: decodeWatchResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -3784,7 +3784,7 @@ export const WatchResponseDescription: DescriptionOf<WatchResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseGrantRequest {
   ttl: number;
@@ -3859,14 +3859,14 @@ export function mergeLeaseGrantRequest(m: LeaseGrantRequest, r: Reader): void {
   }
 }
 
-export const LeaseGrantRequestDescription: DescriptionOf<LeaseGrantRequest> = {
+export const LeaseGrantRequestDescription: DescriptionOf<LeaseGrantRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseGrantRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newLeaseGrantRequest,
   encode: encodeLeaseGrantRequest,
   decode: decodeLeaseGrantRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'TTL',
@@ -3898,7 +3898,7 @@ export const LeaseGrantRequestDescription: DescriptionOf<LeaseGrantRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseGrantResponse {
   header: ResponseHeader | undefined;
@@ -4003,14 +4003,14 @@ export function mergeLeaseGrantResponse(m: LeaseGrantResponse, r: Reader): void 
   }
 }
 
-export const LeaseGrantResponseDescription: DescriptionOf<LeaseGrantResponse> = {
+export const LeaseGrantResponseDescription: DescriptionOf<LeaseGrantResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseGrantResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newLeaseGrantResponse,
   encode: encodeLeaseGrantResponse,
   decode: decodeLeaseGrantResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -4072,7 +4072,7 @@ export const LeaseGrantResponseDescription: DescriptionOf<LeaseGrantResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseRevokeRequest {
   id: bigint;
@@ -4135,14 +4135,14 @@ export function mergeLeaseRevokeRequest(m: LeaseRevokeRequest, r: Reader): void 
   }
 }
 
-export const LeaseRevokeRequestDescription: DescriptionOf<LeaseRevokeRequest> = {
+export const LeaseRevokeRequestDescription: DescriptionOf<LeaseRevokeRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseRevokeRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newLeaseRevokeRequest,
   encode: encodeLeaseRevokeRequest,
   decode: decodeLeaseRevokeRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -4159,7 +4159,7 @@ export const LeaseRevokeRequestDescription: DescriptionOf<LeaseRevokeRequest> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseRevokeResponse {
   header: ResponseHeader | undefined;
@@ -4228,14 +4228,14 @@ export function mergeLeaseRevokeResponse(m: LeaseRevokeResponse, r: Reader): voi
   }
 }
 
-export const LeaseRevokeResponseDescription: DescriptionOf<LeaseRevokeResponse> = {
+export const LeaseRevokeResponseDescription: DescriptionOf<LeaseRevokeResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseRevokeResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newLeaseRevokeResponse,
   encode: encodeLeaseRevokeResponse,
   decode: decodeLeaseRevokeResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -4252,7 +4252,7 @@ export const LeaseRevokeResponseDescription: DescriptionOf<LeaseRevokeResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseCheckpoint {
   id: bigint;
@@ -4327,14 +4327,14 @@ export function mergeLeaseCheckpoint(m: LeaseCheckpoint, r: Reader): void {
   }
 }
 
-export const LeaseCheckpointDescription: DescriptionOf<LeaseCheckpoint> = {
+export const LeaseCheckpointDescription: DescriptionOf<LeaseCheckpoint> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseCheckpoint',
   syntax: 'proto3',
   since: '3.4',
   create: newLeaseCheckpoint,
   encode: encodeLeaseCheckpoint,
   decode: decodeLeaseCheckpoint,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -4366,7 +4366,7 @@ export const LeaseCheckpointDescription: DescriptionOf<LeaseCheckpoint> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseCheckpointRequest {
   checkpoints: LeaseCheckpoint[];
@@ -4437,14 +4437,14 @@ export function mergeLeaseCheckpointRequest(m: LeaseCheckpointRequest, r: Reader
   }
 }
 
-export const LeaseCheckpointRequestDescription: DescriptionOf<LeaseCheckpointRequest> = {
+export const LeaseCheckpointRequestDescription: DescriptionOf<LeaseCheckpointRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseCheckpointRequest',
   syntax: 'proto3',
   since: '3.4',
   create: newLeaseCheckpointRequest,
   encode: encodeLeaseCheckpointRequest,
   decode: decodeLeaseCheckpointRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'checkpoints',
@@ -4461,7 +4461,7 @@ export const LeaseCheckpointRequestDescription: DescriptionOf<LeaseCheckpointReq
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseCheckpointResponse {
   header: ResponseHeader | undefined;
@@ -4530,14 +4530,14 @@ export function mergeLeaseCheckpointResponse(m: LeaseCheckpointResponse, r: Read
   }
 }
 
-export const LeaseCheckpointResponseDescription: DescriptionOf<LeaseCheckpointResponse> = {
+export const LeaseCheckpointResponseDescription: DescriptionOf<LeaseCheckpointResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseCheckpointResponse',
   syntax: 'proto3',
   since: '3.4',
   create: newLeaseCheckpointResponse,
   encode: encodeLeaseCheckpointResponse,
   decode: decodeLeaseCheckpointResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -4554,7 +4554,7 @@ export const LeaseCheckpointResponseDescription: DescriptionOf<LeaseCheckpointRe
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseKeepAliveRequest {
   id: bigint;
@@ -4617,14 +4617,14 @@ export function mergeLeaseKeepAliveRequest(m: LeaseKeepAliveRequest, r: Reader):
   }
 }
 
-export const LeaseKeepAliveRequestDescription: DescriptionOf<LeaseKeepAliveRequest> = {
+export const LeaseKeepAliveRequestDescription: DescriptionOf<LeaseKeepAliveRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseKeepAliveRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newLeaseKeepAliveRequest,
   encode: encodeLeaseKeepAliveRequest,
   decode: decodeLeaseKeepAliveRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -4641,7 +4641,7 @@ export const LeaseKeepAliveRequestDescription: DescriptionOf<LeaseKeepAliveReque
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseKeepAliveResponse {
   header: ResponseHeader | undefined;
@@ -4734,14 +4734,14 @@ export function mergeLeaseKeepAliveResponse(m: LeaseKeepAliveResponse, r: Reader
   }
 }
 
-export const LeaseKeepAliveResponseDescription: DescriptionOf<LeaseKeepAliveResponse> = {
+export const LeaseKeepAliveResponseDescription: DescriptionOf<LeaseKeepAliveResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseKeepAliveResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newLeaseKeepAliveResponse,
   encode: encodeLeaseKeepAliveResponse,
   decode: decodeLeaseKeepAliveResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -4788,7 +4788,7 @@ export const LeaseKeepAliveResponseDescription: DescriptionOf<LeaseKeepAliveResp
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseTimeToLiveRequest {
   id: bigint;
@@ -4863,14 +4863,14 @@ export function mergeLeaseTimeToLiveRequest(m: LeaseTimeToLiveRequest, r: Reader
   }
 }
 
-export const LeaseTimeToLiveRequestDescription: DescriptionOf<LeaseTimeToLiveRequest> = {
+export const LeaseTimeToLiveRequestDescription: DescriptionOf<LeaseTimeToLiveRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseTimeToLiveRequest',
   syntax: 'proto3',
   since: '3.1',
   create: newLeaseTimeToLiveRequest,
   encode: encodeLeaseTimeToLiveRequest,
   decode: decodeLeaseTimeToLiveRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -4902,7 +4902,7 @@ export const LeaseTimeToLiveRequestDescription: DescriptionOf<LeaseTimeToLiveReq
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseTimeToLiveResponse {
   header: ResponseHeader | undefined;
@@ -5021,14 +5021,14 @@ export function mergeLeaseTimeToLiveResponse(m: LeaseTimeToLiveResponse, r: Read
   }
 }
 
-export const LeaseTimeToLiveResponseDescription: DescriptionOf<LeaseTimeToLiveResponse> = {
+export const LeaseTimeToLiveResponseDescription: DescriptionOf<LeaseTimeToLiveResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseTimeToLiveResponse',
   syntax: 'proto3',
   since: '3.1',
   create: newLeaseTimeToLiveResponse,
   encode: encodeLeaseTimeToLiveResponse,
   decode: decodeLeaseTimeToLiveResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -5105,7 +5105,7 @@ export const LeaseTimeToLiveResponseDescription: DescriptionOf<LeaseTimeToLiveRe
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseLeasesRequest {
 }
@@ -5146,15 +5146,15 @@ export function mergeLeaseLeasesRequest(_m: LeaseLeasesRequest, r: Reader): void
   }
 }
 
-export const LeaseLeasesRequestDescription: DescriptionOf<LeaseLeasesRequest> = {
+export const LeaseLeasesRequestDescription: DescriptionOf<LeaseLeasesRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseLeasesRequest',
   syntax: 'proto3',
   since: '3.3',
   create: newLeaseLeasesRequest,
   encode: encodeLeaseLeasesRequest,
   decode: decodeLeaseLeasesRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface LeaseStatus {
   id: bigint;
@@ -5217,14 +5217,14 @@ export function mergeLeaseStatus(m: LeaseStatus, r: Reader): void {
   }
 }
 
-export const LeaseStatusDescription: DescriptionOf<LeaseStatus> = {
+export const LeaseStatusDescription: DescriptionOf<LeaseStatus> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseStatus',
   syntax: 'proto3',
   since: '3.3',
   create: newLeaseStatus,
   encode: encodeLeaseStatus,
   decode: decodeLeaseStatus,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -5241,7 +5241,7 @@ export const LeaseStatusDescription: DescriptionOf<LeaseStatus> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseLeasesResponse {
   header: ResponseHeader | undefined;
@@ -5330,14 +5330,14 @@ export function mergeLeaseLeasesResponse(m: LeaseLeasesResponse, r: Reader): voi
   }
 }
 
-export const LeaseLeasesResponseDescription: DescriptionOf<LeaseLeasesResponse> = {
+export const LeaseLeasesResponseDescription: DescriptionOf<LeaseLeasesResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.LeaseLeasesResponse',
   syntax: 'proto3',
   since: '3.3',
   create: newLeaseLeasesResponse,
   encode: encodeLeaseLeasesResponse,
   decode: decodeLeaseLeasesResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -5369,7 +5369,7 @@ export const LeaseLeasesResponseDescription: DescriptionOf<LeaseLeasesResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface Member {
   id: bigint;
@@ -5484,14 +5484,14 @@ export function mergeMember(m: Member, r: Reader): void {
   }
 }
 
-export const MemberDescription: DescriptionOf<Member> = {
+export const MemberDescription: DescriptionOf<Member> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.Member',
   syntax: 'proto3',
   since: '3.0',
   create: newMember,
   encode: encodeMember,
   decode: decodeMember,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -5568,7 +5568,7 @@ export const MemberDescription: DescriptionOf<Member> = {
       since: '3.4',
     },
   ],
-};
+});
 
 export interface MemberAddRequest {
   peerUrls: string[];
@@ -5645,14 +5645,14 @@ export function mergeMemberAddRequest(m: MemberAddRequest, r: Reader): void {
   }
 }
 
-export const MemberAddRequestDescription: DescriptionOf<MemberAddRequest> = {
+export const MemberAddRequestDescription: DescriptionOf<MemberAddRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberAddRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberAddRequest,
   encode: encodeMemberAddRequest,
   decode: decodeMemberAddRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'peerURLs',
@@ -5684,7 +5684,7 @@ export const MemberAddRequestDescription: DescriptionOf<MemberAddRequest> = {
       since: '3.4',
     },
   ],
-};
+});
 
 export interface MemberAddResponse {
   header: ResponseHeader | undefined;
@@ -5791,14 +5791,14 @@ export function mergeMemberAddResponse(m: MemberAddResponse, r: Reader): void {
   }
 }
 
-export const MemberAddResponseDescription: DescriptionOf<MemberAddResponse> = {
+export const MemberAddResponseDescription: DescriptionOf<MemberAddResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberAddResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberAddResponse,
   encode: encodeMemberAddResponse,
   decode: decodeMemberAddResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -5845,7 +5845,7 @@ export const MemberAddResponseDescription: DescriptionOf<MemberAddResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface MemberRemoveRequest {
   id: bigint;
@@ -5908,14 +5908,14 @@ export function mergeMemberRemoveRequest(m: MemberRemoveRequest, r: Reader): voi
   }
 }
 
-export const MemberRemoveRequestDescription: DescriptionOf<MemberRemoveRequest> = {
+export const MemberRemoveRequestDescription: DescriptionOf<MemberRemoveRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberRemoveRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberRemoveRequest,
   encode: encodeMemberRemoveRequest,
   decode: decodeMemberRemoveRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -5932,7 +5932,7 @@ export const MemberRemoveRequestDescription: DescriptionOf<MemberRemoveRequest> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface MemberRemoveResponse {
   header: ResponseHeader | undefined;
@@ -6021,14 +6021,14 @@ export function mergeMemberRemoveResponse(m: MemberRemoveResponse, r: Reader): v
   }
 }
 
-export const MemberRemoveResponseDescription: DescriptionOf<MemberRemoveResponse> = {
+export const MemberRemoveResponseDescription: DescriptionOf<MemberRemoveResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberRemoveResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberRemoveResponse,
   encode: encodeMemberRemoveResponse,
   decode: decodeMemberRemoveResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -6060,7 +6060,7 @@ export const MemberRemoveResponseDescription: DescriptionOf<MemberRemoveResponse
       since: undefined,
     },
   ],
-};
+});
 
 export interface MemberUpdateRequest {
   id: bigint;
@@ -6137,14 +6137,14 @@ export function mergeMemberUpdateRequest(m: MemberUpdateRequest, r: Reader): voi
   }
 }
 
-export const MemberUpdateRequestDescription: DescriptionOf<MemberUpdateRequest> = {
+export const MemberUpdateRequestDescription: DescriptionOf<MemberUpdateRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberUpdateRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberUpdateRequest,
   encode: encodeMemberUpdateRequest,
   decode: decodeMemberUpdateRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -6176,7 +6176,7 @@ export const MemberUpdateRequestDescription: DescriptionOf<MemberUpdateRequest> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface MemberUpdateResponse {
   header: ResponseHeader | undefined;
@@ -6265,14 +6265,14 @@ export function mergeMemberUpdateResponse(m: MemberUpdateResponse, r: Reader): v
   }
 }
 
-export const MemberUpdateResponseDescription: DescriptionOf<MemberUpdateResponse> = {
+export const MemberUpdateResponseDescription: DescriptionOf<MemberUpdateResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberUpdateResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberUpdateResponse,
   encode: encodeMemberUpdateResponse,
   decode: decodeMemberUpdateResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -6304,7 +6304,7 @@ export const MemberUpdateResponseDescription: DescriptionOf<MemberUpdateResponse
       since: '3.1',
     },
   ],
-};
+});
 
 export interface MemberListRequest {
   linearizable: boolean;
@@ -6367,14 +6367,14 @@ export function mergeMemberListRequest(m: MemberListRequest, r: Reader): void {
   }
 }
 
-export const MemberListRequestDescription: DescriptionOf<MemberListRequest> = {
+export const MemberListRequestDescription: DescriptionOf<MemberListRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberListRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberListRequest,
   encode: encodeMemberListRequest,
   decode: decodeMemberListRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'linearizable',
@@ -6391,7 +6391,7 @@ export const MemberListRequestDescription: DescriptionOf<MemberListRequest> = {
       since: '3.5',
     },
   ],
-};
+});
 
 export interface MemberListResponse {
   header: ResponseHeader | undefined;
@@ -6480,14 +6480,14 @@ export function mergeMemberListResponse(m: MemberListResponse, r: Reader): void 
   }
 }
 
-export const MemberListResponseDescription: DescriptionOf<MemberListResponse> = {
+export const MemberListResponseDescription: DescriptionOf<MemberListResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberListResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newMemberListResponse,
   encode: encodeMemberListResponse,
   decode: decodeMemberListResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -6519,7 +6519,7 @@ export const MemberListResponseDescription: DescriptionOf<MemberListResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface MemberPromoteRequest {
   id: bigint;
@@ -6582,14 +6582,14 @@ export function mergeMemberPromoteRequest(m: MemberPromoteRequest, r: Reader): v
   }
 }
 
-export const MemberPromoteRequestDescription: DescriptionOf<MemberPromoteRequest> = {
+export const MemberPromoteRequestDescription: DescriptionOf<MemberPromoteRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberPromoteRequest',
   syntax: 'proto3',
   since: '3.4',
   create: newMemberPromoteRequest,
   encode: encodeMemberPromoteRequest,
   decode: decodeMemberPromoteRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -6606,7 +6606,7 @@ export const MemberPromoteRequestDescription: DescriptionOf<MemberPromoteRequest
       since: undefined,
     },
   ],
-};
+});
 
 export interface MemberPromoteResponse {
   header: ResponseHeader | undefined;
@@ -6695,14 +6695,14 @@ export function mergeMemberPromoteResponse(m: MemberPromoteResponse, r: Reader):
   }
 }
 
-export const MemberPromoteResponseDescription: DescriptionOf<MemberPromoteResponse> = {
+export const MemberPromoteResponseDescription: DescriptionOf<MemberPromoteResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MemberPromoteResponse',
   syntax: 'proto3',
   since: '3.4',
   create: newMemberPromoteResponse,
   encode: encodeMemberPromoteResponse,
   decode: decodeMemberPromoteResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -6734,7 +6734,7 @@ export const MemberPromoteResponseDescription: DescriptionOf<MemberPromoteRespon
       since: undefined,
     },
   ],
-};
+});
 
 export interface AlarmRequest {
   action: number;
@@ -6821,14 +6821,14 @@ export function mergeAlarmRequest(m: AlarmRequest, r: Reader): void {
   }
 }
 
-export const AlarmRequestDescription: DescriptionOf<AlarmRequest> = {
+export const AlarmRequestDescription: DescriptionOf<AlarmRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AlarmRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAlarmRequest,
   encode: encodeAlarmRequest,
   decode: decodeAlarmRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'action',
@@ -6875,7 +6875,7 @@ export const AlarmRequestDescription: DescriptionOf<AlarmRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface AlarmMember {
   memberId: bigint;
@@ -6950,14 +6950,14 @@ export function mergeAlarmMember(m: AlarmMember, r: Reader): void {
   }
 }
 
-export const AlarmMemberDescription: DescriptionOf<AlarmMember> = {
+export const AlarmMemberDescription: DescriptionOf<AlarmMember> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AlarmMember',
   syntax: 'proto3',
   since: '3.0',
   create: newAlarmMember,
   encode: encodeAlarmMember,
   decode: decodeAlarmMember,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'memberID',
@@ -6989,7 +6989,7 @@ export const AlarmMemberDescription: DescriptionOf<AlarmMember> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface AlarmResponse {
   header: ResponseHeader | undefined;
@@ -7078,14 +7078,14 @@ export function mergeAlarmResponse(m: AlarmResponse, r: Reader): void {
   }
 }
 
-export const AlarmResponseDescription: DescriptionOf<AlarmResponse> = {
+export const AlarmResponseDescription: DescriptionOf<AlarmResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AlarmResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAlarmResponse,
   encode: encodeAlarmResponse,
   decode: decodeAlarmResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -7117,7 +7117,7 @@ export const AlarmResponseDescription: DescriptionOf<AlarmResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface StatusRequest {
 }
@@ -7158,15 +7158,15 @@ export function mergeStatusRequest(_m: StatusRequest, r: Reader): void {
   }
 }
 
-export const StatusRequestDescription: DescriptionOf<StatusRequest> = {
+export const StatusRequestDescription: DescriptionOf<StatusRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.StatusRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newStatusRequest,
   encode: encodeStatusRequest,
   decode: decodeStatusRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface StatusResponse {
   header: ResponseHeader | undefined;
@@ -7387,14 +7387,14 @@ export function mergeStatusResponse(m: StatusResponse, r: Reader): void {
   }
 }
 
-export const StatusResponseDescription: DescriptionOf<StatusResponse> = {
+export const StatusResponseDescription: DescriptionOf<StatusResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.StatusResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newStatusResponse,
   encode: encodeStatusResponse,
   decode: decodeStatusResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -7591,7 +7591,7 @@ export const StatusResponseDescription: DescriptionOf<StatusResponse> = {
       since: '3.6',
     },
   ],
-};
+});
 
 export interface DowngradeInfo {
   enabled: boolean;
@@ -7666,14 +7666,14 @@ export function mergeDowngradeInfo(m: DowngradeInfo, r: Reader): void {
   }
 }
 
-export const DowngradeInfoDescription: DescriptionOf<DowngradeInfo> = {
+export const DowngradeInfoDescription: DescriptionOf<DowngradeInfo> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DowngradeInfo',
   syntax: 'proto3',
   since: undefined,
   create: newDowngradeInfo,
   encode: encodeDowngradeInfo,
   decode: decodeDowngradeInfo,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'enabled',
@@ -7705,7 +7705,7 @@ export const DowngradeInfoDescription: DescriptionOf<DowngradeInfo> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface DefragmentRequest {
 }
@@ -7746,15 +7746,15 @@ export function mergeDefragmentRequest(_m: DefragmentRequest, r: Reader): void {
   }
 }
 
-export const DefragmentRequestDescription: DescriptionOf<DefragmentRequest> = {
+export const DefragmentRequestDescription: DescriptionOf<DefragmentRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DefragmentRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newDefragmentRequest,
   encode: encodeDefragmentRequest,
   decode: decodeDefragmentRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface DefragmentResponse {
   header: ResponseHeader | undefined;
@@ -7823,14 +7823,14 @@ export function mergeDefragmentResponse(m: DefragmentResponse, r: Reader): void 
   }
 }
 
-export const DefragmentResponseDescription: DescriptionOf<DefragmentResponse> = {
+export const DefragmentResponseDescription: DescriptionOf<DefragmentResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DefragmentResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newDefragmentResponse,
   encode: encodeDefragmentResponse,
   decode: decodeDefragmentResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -7847,7 +7847,7 @@ export const DefragmentResponseDescription: DescriptionOf<DefragmentResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface HashRequest {
 }
@@ -7888,15 +7888,15 @@ export function mergeHashRequest(_m: HashRequest, r: Reader): void {
   }
 }
 
-export const HashRequestDescription: DescriptionOf<HashRequest> = {
+export const HashRequestDescription: DescriptionOf<HashRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.HashRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newHashRequest,
   encode: encodeHashRequest,
   decode: decodeHashRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface HashResponse {
   header: ResponseHeader | undefined;
@@ -7977,14 +7977,14 @@ export function mergeHashResponse(m: HashResponse, r: Reader): void {
   }
 }
 
-export const HashResponseDescription: DescriptionOf<HashResponse> = {
+export const HashResponseDescription: DescriptionOf<HashResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.HashResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newHashResponse,
   encode: encodeHashResponse,
   decode: decodeHashResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -8016,7 +8016,7 @@ export const HashResponseDescription: DescriptionOf<HashResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface HashKVRequest {
   revision: number;
@@ -8079,14 +8079,14 @@ export function mergeHashKVRequest(m: HashKVRequest, r: Reader): void {
   }
 }
 
-export const HashKVRequestDescription: DescriptionOf<HashKVRequest> = {
+export const HashKVRequestDescription: DescriptionOf<HashKVRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.HashKVRequest',
   syntax: 'proto3',
   since: '3.3',
   create: newHashKVRequest,
   encode: encodeHashKVRequest,
   decode: decodeHashKVRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'revision',
@@ -8103,7 +8103,7 @@ export const HashKVRequestDescription: DescriptionOf<HashKVRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface HashKVResponse {
   header: ResponseHeader | undefined;
@@ -8208,14 +8208,14 @@ export function mergeHashKVResponse(m: HashKVResponse, r: Reader): void {
   }
 }
 
-export const HashKVResponseDescription: DescriptionOf<HashKVResponse> = {
+export const HashKVResponseDescription: DescriptionOf<HashKVResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.HashKVResponse',
   syntax: 'proto3',
   since: '3.3',
   create: newHashKVResponse,
   encode: encodeHashKVResponse,
   decode: decodeHashKVResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -8277,7 +8277,7 @@ export const HashKVResponseDescription: DescriptionOf<HashKVResponse> = {
       since: '3.6',
     },
   ],
-};
+});
 
 export interface SnapshotRequest {
 }
@@ -8318,15 +8318,15 @@ export function mergeSnapshotRequest(_m: SnapshotRequest, r: Reader): void {
   }
 }
 
-export const SnapshotRequestDescription: DescriptionOf<SnapshotRequest> = {
+export const SnapshotRequestDescription: DescriptionOf<SnapshotRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.SnapshotRequest',
   syntax: 'proto3',
   since: '3.3',
   create: newSnapshotRequest,
   encode: encodeSnapshotRequest,
   decode: decodeSnapshotRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface SnapshotResponse {
   header: ResponseHeader | undefined;
@@ -8431,14 +8431,14 @@ export function mergeSnapshotResponse(m: SnapshotResponse, r: Reader): void {
   }
 }
 
-export const SnapshotResponseDescription: DescriptionOf<SnapshotResponse> = {
+export const SnapshotResponseDescription: DescriptionOf<SnapshotResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.SnapshotResponse',
   syntax: 'proto3',
   since: '3.3',
   create: newSnapshotResponse,
   encode: encodeSnapshotResponse,
   decode: decodeSnapshotResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -8500,7 +8500,7 @@ export const SnapshotResponseDescription: DescriptionOf<SnapshotResponse> = {
       since: '3.6',
     },
   ],
-};
+});
 
 export interface MoveLeaderRequest {
   targetId: bigint;
@@ -8563,14 +8563,14 @@ export function mergeMoveLeaderRequest(m: MoveLeaderRequest, r: Reader): void {
   }
 }
 
-export const MoveLeaderRequestDescription: DescriptionOf<MoveLeaderRequest> = {
+export const MoveLeaderRequestDescription: DescriptionOf<MoveLeaderRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MoveLeaderRequest',
   syntax: 'proto3',
   since: '3.3',
   create: newMoveLeaderRequest,
   encode: encodeMoveLeaderRequest,
   decode: decodeMoveLeaderRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'targetID',
@@ -8587,7 +8587,7 @@ export const MoveLeaderRequestDescription: DescriptionOf<MoveLeaderRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface MoveLeaderResponse {
   header: ResponseHeader | undefined;
@@ -8656,14 +8656,14 @@ export function mergeMoveLeaderResponse(m: MoveLeaderResponse, r: Reader): void 
   }
 }
 
-export const MoveLeaderResponseDescription: DescriptionOf<MoveLeaderResponse> = {
+export const MoveLeaderResponseDescription: DescriptionOf<MoveLeaderResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.MoveLeaderResponse',
   syntax: 'proto3',
   since: '3.3',
   create: newMoveLeaderResponse,
   encode: encodeMoveLeaderResponse,
   decode: decodeMoveLeaderResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -8680,7 +8680,7 @@ export const MoveLeaderResponseDescription: DescriptionOf<MoveLeaderResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface DowngradeRequest {
   action: number;
@@ -8755,14 +8755,14 @@ export function mergeDowngradeRequest(m: DowngradeRequest, r: Reader): void {
   }
 }
 
-export const DowngradeRequestDescription: DescriptionOf<DowngradeRequest> = {
+export const DowngradeRequestDescription: DescriptionOf<DowngradeRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DowngradeRequest',
   syntax: 'proto3',
   since: '3.5',
   create: newDowngradeRequest,
   encode: encodeDowngradeRequest,
   decode: decodeDowngradeRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'action',
@@ -8794,7 +8794,7 @@ export const DowngradeRequestDescription: DescriptionOf<DowngradeRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface DowngradeResponse {
   header: ResponseHeader | undefined;
@@ -8875,14 +8875,14 @@ export function mergeDowngradeResponse(m: DowngradeResponse, r: Reader): void {
   }
 }
 
-export const DowngradeResponseDescription: DescriptionOf<DowngradeResponse> = {
+export const DowngradeResponseDescription: DescriptionOf<DowngradeResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DowngradeResponse',
   syntax: 'proto3',
   since: '3.5',
   create: newDowngradeResponse,
   encode: encodeDowngradeResponse,
   decode: decodeDowngradeResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -8914,7 +8914,7 @@ export const DowngradeResponseDescription: DescriptionOf<DowngradeResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthEnableRequest {
 }
@@ -8955,15 +8955,15 @@ export function mergeAuthEnableRequest(_m: AuthEnableRequest, r: Reader): void {
   }
 }
 
-export const AuthEnableRequestDescription: DescriptionOf<AuthEnableRequest> = {
+export const AuthEnableRequestDescription: DescriptionOf<AuthEnableRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthEnableRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthEnableRequest,
   encode: encodeAuthEnableRequest,
   decode: decodeAuthEnableRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface AuthDisableRequest {
 }
@@ -9004,15 +9004,15 @@ export function mergeAuthDisableRequest(_m: AuthDisableRequest, r: Reader): void
   }
 }
 
-export const AuthDisableRequestDescription: DescriptionOf<AuthDisableRequest> = {
+export const AuthDisableRequestDescription: DescriptionOf<AuthDisableRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthDisableRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthDisableRequest,
   encode: encodeAuthDisableRequest,
   decode: decodeAuthDisableRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface AuthStatusRequest {
 }
@@ -9053,15 +9053,15 @@ export function mergeAuthStatusRequest(_m: AuthStatusRequest, r: Reader): void {
   }
 }
 
-export const AuthStatusRequestDescription: DescriptionOf<AuthStatusRequest> = {
+export const AuthStatusRequestDescription: DescriptionOf<AuthStatusRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthStatusRequest',
   syntax: 'proto3',
   since: '3.5',
   create: newAuthStatusRequest,
   encode: encodeAuthStatusRequest,
   decode: decodeAuthStatusRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface AuthenticateRequest {
   name: string;
@@ -9136,14 +9136,14 @@ export function mergeAuthenticateRequest(m: AuthenticateRequest, r: Reader): voi
   }
 }
 
-export const AuthenticateRequestDescription: DescriptionOf<AuthenticateRequest> = {
+export const AuthenticateRequestDescription: DescriptionOf<AuthenticateRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthenticateRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthenticateRequest,
   encode: encodeAuthenticateRequest,
   decode: decodeAuthenticateRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -9175,7 +9175,7 @@ export const AuthenticateRequestDescription: DescriptionOf<AuthenticateRequest> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserAddRequest {
   name: string;
@@ -9280,14 +9280,14 @@ export function mergeAuthUserAddRequest(m: AuthUserAddRequest, r: Reader): void 
   }
 }
 
-export const AuthUserAddRequestDescription: DescriptionOf<AuthUserAddRequest> = {
+export const AuthUserAddRequestDescription: DescriptionOf<AuthUserAddRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserAddRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserAddRequest,
   encode: encodeAuthUserAddRequest,
   decode: decodeAuthUserAddRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -9349,7 +9349,7 @@ export const AuthUserAddRequestDescription: DescriptionOf<AuthUserAddRequest> = 
       since: '3.5',
     },
   ],
-};
+});
 
 export interface AuthUserGetRequest {
   name: string;
@@ -9412,14 +9412,14 @@ export function mergeAuthUserGetRequest(m: AuthUserGetRequest, r: Reader): void 
   }
 }
 
-export const AuthUserGetRequestDescription: DescriptionOf<AuthUserGetRequest> = {
+export const AuthUserGetRequestDescription: DescriptionOf<AuthUserGetRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserGetRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserGetRequest,
   encode: encodeAuthUserGetRequest,
   decode: decodeAuthUserGetRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -9436,7 +9436,7 @@ export const AuthUserGetRequestDescription: DescriptionOf<AuthUserGetRequest> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserDeleteRequest {
   name: string;
@@ -9499,14 +9499,14 @@ export function mergeAuthUserDeleteRequest(m: AuthUserDeleteRequest, r: Reader):
   }
 }
 
-export const AuthUserDeleteRequestDescription: DescriptionOf<AuthUserDeleteRequest> = {
+export const AuthUserDeleteRequestDescription: DescriptionOf<AuthUserDeleteRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserDeleteRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserDeleteRequest,
   encode: encodeAuthUserDeleteRequest,
   decode: decodeAuthUserDeleteRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -9523,7 +9523,7 @@ export const AuthUserDeleteRequestDescription: DescriptionOf<AuthUserDeleteReque
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserChangePasswordRequest {
   name: string;
@@ -9610,14 +9610,14 @@ export function mergeAuthUserChangePasswordRequest(m: AuthUserChangePasswordRequ
   }
 }
 
-export const AuthUserChangePasswordRequestDescription: DescriptionOf<AuthUserChangePasswordRequest> = {
+export const AuthUserChangePasswordRequestDescription: DescriptionOf<AuthUserChangePasswordRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserChangePasswordRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserChangePasswordRequest,
   encode: encodeAuthUserChangePasswordRequest,
   decode: decodeAuthUserChangePasswordRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -9664,7 +9664,7 @@ export const AuthUserChangePasswordRequestDescription: DescriptionOf<AuthUserCha
       since: '3.5',
     },
   ],
-};
+});
 
 export interface AuthUserGrantRoleRequest {
   user: string;
@@ -9739,14 +9739,14 @@ export function mergeAuthUserGrantRoleRequest(m: AuthUserGrantRoleRequest, r: Re
   }
 }
 
-export const AuthUserGrantRoleRequestDescription: DescriptionOf<AuthUserGrantRoleRequest> = {
+export const AuthUserGrantRoleRequestDescription: DescriptionOf<AuthUserGrantRoleRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserGrantRoleRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserGrantRoleRequest,
   encode: encodeAuthUserGrantRoleRequest,
   decode: decodeAuthUserGrantRoleRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'user',
@@ -9778,7 +9778,7 @@ export const AuthUserGrantRoleRequestDescription: DescriptionOf<AuthUserGrantRol
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserRevokeRoleRequest {
   name: string;
@@ -9853,14 +9853,14 @@ export function mergeAuthUserRevokeRoleRequest(m: AuthUserRevokeRoleRequest, r: 
   }
 }
 
-export const AuthUserRevokeRoleRequestDescription: DescriptionOf<AuthUserRevokeRoleRequest> = {
+export const AuthUserRevokeRoleRequestDescription: DescriptionOf<AuthUserRevokeRoleRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserRevokeRoleRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserRevokeRoleRequest,
   encode: encodeAuthUserRevokeRoleRequest,
   decode: decodeAuthUserRevokeRoleRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -9892,7 +9892,7 @@ export const AuthUserRevokeRoleRequestDescription: DescriptionOf<AuthUserRevokeR
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleAddRequest {
   name: string;
@@ -9955,14 +9955,14 @@ export function mergeAuthRoleAddRequest(m: AuthRoleAddRequest, r: Reader): void 
   }
 }
 
-export const AuthRoleAddRequestDescription: DescriptionOf<AuthRoleAddRequest> = {
+export const AuthRoleAddRequestDescription: DescriptionOf<AuthRoleAddRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleAddRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleAddRequest,
   encode: encodeAuthRoleAddRequest,
   decode: decodeAuthRoleAddRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -9979,7 +9979,7 @@ export const AuthRoleAddRequestDescription: DescriptionOf<AuthRoleAddRequest> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleGetRequest {
   role: string;
@@ -10042,14 +10042,14 @@ export function mergeAuthRoleGetRequest(m: AuthRoleGetRequest, r: Reader): void 
   }
 }
 
-export const AuthRoleGetRequestDescription: DescriptionOf<AuthRoleGetRequest> = {
+export const AuthRoleGetRequestDescription: DescriptionOf<AuthRoleGetRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleGetRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleGetRequest,
   encode: encodeAuthRoleGetRequest,
   decode: decodeAuthRoleGetRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'role',
@@ -10066,7 +10066,7 @@ export const AuthRoleGetRequestDescription: DescriptionOf<AuthRoleGetRequest> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserListRequest {
 }
@@ -10107,15 +10107,15 @@ export function mergeAuthUserListRequest(_m: AuthUserListRequest, r: Reader): vo
   }
 }
 
-export const AuthUserListRequestDescription: DescriptionOf<AuthUserListRequest> = {
+export const AuthUserListRequestDescription: DescriptionOf<AuthUserListRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserListRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserListRequest,
   encode: encodeAuthUserListRequest,
   decode: decodeAuthUserListRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface AuthRoleListRequest {
 }
@@ -10156,15 +10156,15 @@ export function mergeAuthRoleListRequest(_m: AuthRoleListRequest, r: Reader): vo
   }
 }
 
-export const AuthRoleListRequestDescription: DescriptionOf<AuthRoleListRequest> = {
+export const AuthRoleListRequestDescription: DescriptionOf<AuthRoleListRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleListRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleListRequest,
   encode: encodeAuthRoleListRequest,
   decode: decodeAuthRoleListRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface AuthRoleDeleteRequest {
   role: string;
@@ -10227,14 +10227,14 @@ export function mergeAuthRoleDeleteRequest(m: AuthRoleDeleteRequest, r: Reader):
   }
 }
 
-export const AuthRoleDeleteRequestDescription: DescriptionOf<AuthRoleDeleteRequest> = {
+export const AuthRoleDeleteRequestDescription: DescriptionOf<AuthRoleDeleteRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleDeleteRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleDeleteRequest,
   encode: encodeAuthRoleDeleteRequest,
   decode: decodeAuthRoleDeleteRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'role',
@@ -10251,7 +10251,7 @@ export const AuthRoleDeleteRequestDescription: DescriptionOf<AuthRoleDeleteReque
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleGrantPermissionRequest {
   name: string;
@@ -10332,14 +10332,14 @@ export function mergeAuthRoleGrantPermissionRequest(m: AuthRoleGrantPermissionRe
   }
 }
 
-export const AuthRoleGrantPermissionRequestDescription: DescriptionOf<AuthRoleGrantPermissionRequest> = {
+export const AuthRoleGrantPermissionRequestDescription: DescriptionOf<AuthRoleGrantPermissionRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleGrantPermissionRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleGrantPermissionRequest,
   encode: encodeAuthRoleGrantPermissionRequest,
   decode: decodeAuthRoleGrantPermissionRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -10371,7 +10371,7 @@ export const AuthRoleGrantPermissionRequestDescription: DescriptionOf<AuthRoleGr
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleRevokePermissionRequest {
   role: string;
@@ -10458,14 +10458,14 @@ export function mergeAuthRoleRevokePermissionRequest(m: AuthRoleRevokePermission
   }
 }
 
-export const AuthRoleRevokePermissionRequestDescription: DescriptionOf<AuthRoleRevokePermissionRequest> = {
+export const AuthRoleRevokePermissionRequestDescription: DescriptionOf<AuthRoleRevokePermissionRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleRevokePermissionRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleRevokePermissionRequest,
   encode: encodeAuthRoleRevokePermissionRequest,
   decode: decodeAuthRoleRevokePermissionRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'role',
@@ -10512,7 +10512,7 @@ export const AuthRoleRevokePermissionRequestDescription: DescriptionOf<AuthRoleR
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthEnableResponse {
   header: ResponseHeader | undefined;
@@ -10581,14 +10581,14 @@ export function mergeAuthEnableResponse(m: AuthEnableResponse, r: Reader): void 
   }
 }
 
-export const AuthEnableResponseDescription: DescriptionOf<AuthEnableResponse> = {
+export const AuthEnableResponseDescription: DescriptionOf<AuthEnableResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthEnableResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthEnableResponse,
   encode: encodeAuthEnableResponse,
   decode: decodeAuthEnableResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -10605,7 +10605,7 @@ export const AuthEnableResponseDescription: DescriptionOf<AuthEnableResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthDisableResponse {
   header: ResponseHeader | undefined;
@@ -10674,14 +10674,14 @@ export function mergeAuthDisableResponse(m: AuthDisableResponse, r: Reader): voi
   }
 }
 
-export const AuthDisableResponseDescription: DescriptionOf<AuthDisableResponse> = {
+export const AuthDisableResponseDescription: DescriptionOf<AuthDisableResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthDisableResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthDisableResponse,
   encode: encodeAuthDisableResponse,
   decode: decodeAuthDisableResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -10698,7 +10698,7 @@ export const AuthDisableResponseDescription: DescriptionOf<AuthDisableResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthStatusResponse {
   header: ResponseHeader | undefined;
@@ -10791,14 +10791,14 @@ export function mergeAuthStatusResponse(m: AuthStatusResponse, r: Reader): void 
   }
 }
 
-export const AuthStatusResponseDescription: DescriptionOf<AuthStatusResponse> = {
+export const AuthStatusResponseDescription: DescriptionOf<AuthStatusResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthStatusResponse',
   syntax: 'proto3',
   since: '3.5',
   create: newAuthStatusResponse,
   encode: encodeAuthStatusResponse,
   decode: decodeAuthStatusResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -10845,7 +10845,7 @@ export const AuthStatusResponseDescription: DescriptionOf<AuthStatusResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthenticateResponse {
   header: ResponseHeader | undefined;
@@ -10926,14 +10926,14 @@ export function mergeAuthenticateResponse(m: AuthenticateResponse, r: Reader): v
   }
 }
 
-export const AuthenticateResponseDescription: DescriptionOf<AuthenticateResponse> = {
+export const AuthenticateResponseDescription: DescriptionOf<AuthenticateResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthenticateResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthenticateResponse,
   encode: encodeAuthenticateResponse,
   decode: decodeAuthenticateResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -10965,7 +10965,7 @@ export const AuthenticateResponseDescription: DescriptionOf<AuthenticateResponse
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserAddResponse {
   header: ResponseHeader | undefined;
@@ -11034,14 +11034,14 @@ export function mergeAuthUserAddResponse(m: AuthUserAddResponse, r: Reader): voi
   }
 }
 
-export const AuthUserAddResponseDescription: DescriptionOf<AuthUserAddResponse> = {
+export const AuthUserAddResponseDescription: DescriptionOf<AuthUserAddResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserAddResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserAddResponse,
   encode: encodeAuthUserAddResponse,
   decode: decodeAuthUserAddResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11058,7 +11058,7 @@ export const AuthUserAddResponseDescription: DescriptionOf<AuthUserAddResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserGetResponse {
   header: ResponseHeader | undefined;
@@ -11141,14 +11141,14 @@ export function mergeAuthUserGetResponse(m: AuthUserGetResponse, r: Reader): voi
   }
 }
 
-export const AuthUserGetResponseDescription: DescriptionOf<AuthUserGetResponse> = {
+export const AuthUserGetResponseDescription: DescriptionOf<AuthUserGetResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserGetResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserGetResponse,
   encode: encodeAuthUserGetResponse,
   decode: decodeAuthUserGetResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11180,7 +11180,7 @@ export const AuthUserGetResponseDescription: DescriptionOf<AuthUserGetResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserDeleteResponse {
   header: ResponseHeader | undefined;
@@ -11249,14 +11249,14 @@ export function mergeAuthUserDeleteResponse(m: AuthUserDeleteResponse, r: Reader
   }
 }
 
-export const AuthUserDeleteResponseDescription: DescriptionOf<AuthUserDeleteResponse> = {
+export const AuthUserDeleteResponseDescription: DescriptionOf<AuthUserDeleteResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserDeleteResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserDeleteResponse,
   encode: encodeAuthUserDeleteResponse,
   decode: decodeAuthUserDeleteResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11273,7 +11273,7 @@ export const AuthUserDeleteResponseDescription: DescriptionOf<AuthUserDeleteResp
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserChangePasswordResponse {
   header: ResponseHeader | undefined;
@@ -11342,14 +11342,14 @@ export function mergeAuthUserChangePasswordResponse(m: AuthUserChangePasswordRes
   }
 }
 
-export const AuthUserChangePasswordResponseDescription: DescriptionOf<AuthUserChangePasswordResponse> = {
+export const AuthUserChangePasswordResponseDescription: DescriptionOf<AuthUserChangePasswordResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserChangePasswordResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserChangePasswordResponse,
   encode: encodeAuthUserChangePasswordResponse,
   decode: decodeAuthUserChangePasswordResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11366,7 +11366,7 @@ export const AuthUserChangePasswordResponseDescription: DescriptionOf<AuthUserCh
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserGrantRoleResponse {
   header: ResponseHeader | undefined;
@@ -11435,14 +11435,14 @@ export function mergeAuthUserGrantRoleResponse(m: AuthUserGrantRoleResponse, r: 
   }
 }
 
-export const AuthUserGrantRoleResponseDescription: DescriptionOf<AuthUserGrantRoleResponse> = {
+export const AuthUserGrantRoleResponseDescription: DescriptionOf<AuthUserGrantRoleResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserGrantRoleResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserGrantRoleResponse,
   encode: encodeAuthUserGrantRoleResponse,
   decode: decodeAuthUserGrantRoleResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11459,7 +11459,7 @@ export const AuthUserGrantRoleResponseDescription: DescriptionOf<AuthUserGrantRo
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserRevokeRoleResponse {
   header: ResponseHeader | undefined;
@@ -11528,14 +11528,14 @@ export function mergeAuthUserRevokeRoleResponse(m: AuthUserRevokeRoleResponse, r
   }
 }
 
-export const AuthUserRevokeRoleResponseDescription: DescriptionOf<AuthUserRevokeRoleResponse> = {
+export const AuthUserRevokeRoleResponseDescription: DescriptionOf<AuthUserRevokeRoleResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserRevokeRoleResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserRevokeRoleResponse,
   encode: encodeAuthUserRevokeRoleResponse,
   decode: decodeAuthUserRevokeRoleResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11552,7 +11552,7 @@ export const AuthUserRevokeRoleResponseDescription: DescriptionOf<AuthUserRevoke
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleAddResponse {
   header: ResponseHeader | undefined;
@@ -11621,14 +11621,14 @@ export function mergeAuthRoleAddResponse(m: AuthRoleAddResponse, r: Reader): voi
   }
 }
 
-export const AuthRoleAddResponseDescription: DescriptionOf<AuthRoleAddResponse> = {
+export const AuthRoleAddResponseDescription: DescriptionOf<AuthRoleAddResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleAddResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleAddResponse,
   encode: encodeAuthRoleAddResponse,
   decode: decodeAuthRoleAddResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11645,7 +11645,7 @@ export const AuthRoleAddResponseDescription: DescriptionOf<AuthRoleAddResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleGetResponse {
   header: ResponseHeader | undefined;
@@ -11734,14 +11734,14 @@ export function mergeAuthRoleGetResponse(m: AuthRoleGetResponse, r: Reader): voi
   }
 }
 
-export const AuthRoleGetResponseDescription: DescriptionOf<AuthRoleGetResponse> = {
+export const AuthRoleGetResponseDescription: DescriptionOf<AuthRoleGetResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleGetResponse',
   syntax: 'proto3',
   since: undefined,
   create: newAuthRoleGetResponse,
   encode: encodeAuthRoleGetResponse,
   decode: decodeAuthRoleGetResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11773,7 +11773,7 @@ export const AuthRoleGetResponseDescription: DescriptionOf<AuthRoleGetResponse> 
       since: '3.0',
     },
   ],
-};
+});
 
 export interface AuthRoleListResponse {
   header: ResponseHeader | undefined;
@@ -11856,14 +11856,14 @@ export function mergeAuthRoleListResponse(m: AuthRoleListResponse, r: Reader): v
   }
 }
 
-export const AuthRoleListResponseDescription: DescriptionOf<AuthRoleListResponse> = {
+export const AuthRoleListResponseDescription: DescriptionOf<AuthRoleListResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleListResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleListResponse,
   encode: encodeAuthRoleListResponse,
   decode: decodeAuthRoleListResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -11895,7 +11895,7 @@ export const AuthRoleListResponseDescription: DescriptionOf<AuthRoleListResponse
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthUserListResponse {
   header: ResponseHeader | undefined;
@@ -11978,14 +11978,14 @@ export function mergeAuthUserListResponse(m: AuthUserListResponse, r: Reader): v
   }
 }
 
-export const AuthUserListResponseDescription: DescriptionOf<AuthUserListResponse> = {
+export const AuthUserListResponseDescription: DescriptionOf<AuthUserListResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthUserListResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthUserListResponse,
   encode: encodeAuthUserListResponse,
   decode: decodeAuthUserListResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -12017,7 +12017,7 @@ export const AuthUserListResponseDescription: DescriptionOf<AuthUserListResponse
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleDeleteResponse {
   header: ResponseHeader | undefined;
@@ -12086,14 +12086,14 @@ export function mergeAuthRoleDeleteResponse(m: AuthRoleDeleteResponse, r: Reader
   }
 }
 
-export const AuthRoleDeleteResponseDescription: DescriptionOf<AuthRoleDeleteResponse> = {
+export const AuthRoleDeleteResponseDescription: DescriptionOf<AuthRoleDeleteResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleDeleteResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleDeleteResponse,
   encode: encodeAuthRoleDeleteResponse,
   decode: decodeAuthRoleDeleteResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -12110,7 +12110,7 @@ export const AuthRoleDeleteResponseDescription: DescriptionOf<AuthRoleDeleteResp
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleGrantPermissionResponse {
   header: ResponseHeader | undefined;
@@ -12179,14 +12179,14 @@ export function mergeAuthRoleGrantPermissionResponse(m: AuthRoleGrantPermissionR
   }
 }
 
-export const AuthRoleGrantPermissionResponseDescription: DescriptionOf<AuthRoleGrantPermissionResponse> = {
+export const AuthRoleGrantPermissionResponseDescription: DescriptionOf<AuthRoleGrantPermissionResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleGrantPermissionResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleGrantPermissionResponse,
   encode: encodeAuthRoleGrantPermissionResponse,
   decode: decodeAuthRoleGrantPermissionResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -12203,7 +12203,7 @@ export const AuthRoleGrantPermissionResponseDescription: DescriptionOf<AuthRoleG
       since: undefined,
     },
   ],
-};
+});
 
 export interface AuthRoleRevokePermissionResponse {
   header: ResponseHeader | undefined;
@@ -12272,14 +12272,14 @@ export function mergeAuthRoleRevokePermissionResponse(m: AuthRoleRevokePermissio
   }
 }
 
-export const AuthRoleRevokePermissionResponseDescription: DescriptionOf<AuthRoleRevokePermissionResponse> = {
+export const AuthRoleRevokePermissionResponseDescription: DescriptionOf<AuthRoleRevokePermissionResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.AuthRoleRevokePermissionResponse',
   syntax: 'proto3',
   since: '3.0',
   create: newAuthRoleRevokePermissionResponse,
   encode: encodeAuthRoleRevokePermissionResponse,
   decode: decodeAuthRoleRevokePermissionResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -12296,7 +12296,7 @@ export const AuthRoleRevokePermissionResponseDescription: DescriptionOf<AuthRole
       since: undefined,
     },
   ],
-};
+});
 
 export interface RequestHeader {
   id: bigint;
@@ -12383,14 +12383,14 @@ export function mergeRequestHeader(m: RequestHeader, r: Reader): void {
   }
 }
 
-export const RequestHeaderDescription: DescriptionOf<RequestHeader> = {
+export const RequestHeaderDescription: DescriptionOf<RequestHeader> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.RequestHeader',
   syntax: 'proto3',
   since: '3.0',
   create: newRequestHeader,
   encode: encodeRequestHeader,
   decode: decodeRequestHeader,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -12437,7 +12437,7 @@ export const RequestHeaderDescription: DescriptionOf<RequestHeader> = {
       since: '3.1',
     },
   ],
-};
+});
 
 export interface InternalRaftRequest {
   id: bigint;
@@ -13058,14 +13058,14 @@ export function mergeInternalRaftRequest(m: InternalRaftRequest, r: Reader): voi
   }
 }
 
-export const InternalRaftRequestDescription: DescriptionOf<InternalRaftRequest> = {
+export const InternalRaftRequestDescription: DescriptionOf<InternalRaftRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.InternalRaftRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newInternalRaftRequest,
   encode: encodeInternalRaftRequest,
   decode: decodeInternalRaftRequest,
-  fields: [
+  fields: () => [
     {
       number: 100,
       name: 'header',
@@ -13547,7 +13547,7 @@ export const InternalRaftRequestDescription: DescriptionOf<InternalRaftRequest> 
       since: '3.6',
     },
   ],
-};
+});
 
 export interface EmptyResponse {
 }
@@ -13588,15 +13588,15 @@ export function mergeEmptyResponse(_m: EmptyResponse, r: Reader): void {
   }
 }
 
-export const EmptyResponseDescription: DescriptionOf<EmptyResponse> = {
+export const EmptyResponseDescription: DescriptionOf<EmptyResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.EmptyResponse',
   syntax: 'proto3',
   since: undefined,
   create: newEmptyResponse,
   encode: encodeEmptyResponse,
   decode: decodeEmptyResponse,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface InternalAuthenticateRequest {
   name: string;
@@ -13683,14 +13683,14 @@ export function mergeInternalAuthenticateRequest(m: InternalAuthenticateRequest,
   }
 }
 
-export const InternalAuthenticateRequestDescription: DescriptionOf<InternalAuthenticateRequest> = {
+export const InternalAuthenticateRequestDescription: DescriptionOf<InternalAuthenticateRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.InternalAuthenticateRequest',
   syntax: 'proto3',
   since: '3.0',
   create: newInternalAuthenticateRequest,
   encode: encodeInternalAuthenticateRequest,
   decode: decodeInternalAuthenticateRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -13737,7 +13737,7 @@ export const InternalAuthenticateRequestDescription: DescriptionOf<InternalAuthe
       since: undefined,
     },
   ],
-};
+});
 
 export interface DowngradeVersionTestRequest {
   ver: string;
@@ -13800,14 +13800,14 @@ export function mergeDowngradeVersionTestRequest(m: DowngradeVersionTestRequest,
   }
 }
 
-export const DowngradeVersionTestRequestDescription: DescriptionOf<DowngradeVersionTestRequest> = {
+export const DowngradeVersionTestRequestDescription: DescriptionOf<DowngradeVersionTestRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.DowngradeVersionTestRequest',
   syntax: 'proto3',
   since: '3.6',
   create: newDowngradeVersionTestRequest,
   encode: encodeDowngradeVersionTestRequest,
   decode: decodeDowngradeVersionTestRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ver',
@@ -13824,7 +13824,7 @@ export const DowngradeVersionTestRequestDescription: DescriptionOf<DowngradeVers
       since: undefined,
     },
   ],
-};
+});
 
 export interface Metadata {
   nodeId: bigint;
@@ -13895,14 +13895,14 @@ export function mergeMetadata(m: Metadata, r: Reader): void {
   }
 }
 
-export const MetadataDescription: DescriptionOf<Metadata> = {
+export const MetadataDescription: DescriptionOf<Metadata> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.Metadata',
   syntax: 'proto2',
   since: undefined,
   create: newMetadata,
   encode: encodeMetadata,
   decode: decodeMetadata,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'NodeID',
@@ -13934,7 +13934,7 @@ export const MetadataDescription: DescriptionOf<Metadata> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Request {
   id: bigint;
@@ -14223,14 +14223,14 @@ export function mergeRequest(m: Request, r: Reader): void {
   }
 }
 
-export const RequestDescription: DescriptionOf<Request> = {
+export const RequestDescription: DescriptionOf<Request> = /* @__PURE__ */ describeMessage({
   name: 'etcdserverpb.Request',
   syntax: 'proto2',
   since: undefined,
   create: newRequest,
   encode: encodeRequest,
   decode: decodeRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -14487,4 +14487,4 @@ export const RequestDescription: DescriptionOf<Request> = {
       since: undefined,
     },
   ],
-};
+});

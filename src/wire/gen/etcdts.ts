@@ -5,7 +5,7 @@
 
 import { type Arena } from '../../base/arena.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeText } from '../utf8.js';
 import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
@@ -84,14 +84,14 @@ export function mergeIncrementRequest(m: IncrementRequest, r: Reader): void {
   }
 }
 
-export const IncrementRequestDescription: DescriptionOf<IncrementRequest> = {
+export const IncrementRequestDescription: DescriptionOf<IncrementRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.IncrementRequest',
   syntax: 'proto3',
   since: undefined,
   create: newIncrementRequest,
   encode: encodeIncrementRequest,
   decode: decodeIncrementRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -123,7 +123,7 @@ export const IncrementRequestDescription: DescriptionOf<IncrementRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface IncrementResponse {
   header: ResponseHeader | undefined;
@@ -204,14 +204,14 @@ export function mergeIncrementResponse(m: IncrementResponse, r: Reader): void {
   }
 }
 
-export const IncrementResponseDescription: DescriptionOf<IncrementResponse> = {
+export const IncrementResponseDescription: DescriptionOf<IncrementResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.IncrementResponse',
   syntax: 'proto3',
   since: undefined,
   create: newIncrementResponse,
   encode: encodeIncrementResponse,
   decode: decodeIncrementResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -243,7 +243,7 @@ export const IncrementResponseDescription: DescriptionOf<IncrementResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface SaslMechanismsRequest {
 }
@@ -284,15 +284,15 @@ export function mergeSaslMechanismsRequest(_m: SaslMechanismsRequest, r: Reader)
   }
 }
 
-export const SaslMechanismsRequestDescription: DescriptionOf<SaslMechanismsRequest> = {
+export const SaslMechanismsRequestDescription: DescriptionOf<SaslMechanismsRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.SaslMechanismsRequest',
   syntax: 'proto3',
   since: undefined,
   create: newSaslMechanismsRequest,
   encode: encodeSaslMechanismsRequest,
   decode: decodeSaslMechanismsRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface SaslMechanismsResponse {
   header: ResponseHeader | undefined;
@@ -375,14 +375,14 @@ export function mergeSaslMechanismsResponse(m: SaslMechanismsResponse, r: Reader
   }
 }
 
-export const SaslMechanismsResponseDescription: DescriptionOf<SaslMechanismsResponse> = {
+export const SaslMechanismsResponseDescription: DescriptionOf<SaslMechanismsResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.SaslMechanismsResponse',
   syntax: 'proto3',
   since: undefined,
   create: newSaslMechanismsResponse,
   encode: encodeSaslMechanismsResponse,
   decode: decodeSaslMechanismsResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -414,7 +414,7 @@ export const SaslMechanismsResponseDescription: DescriptionOf<SaslMechanismsResp
       since: undefined,
     },
   ],
-};
+});
 
 export interface SaslStepRequest {
   mechanism: string;
@@ -501,14 +501,14 @@ export function mergeSaslStepRequest(m: SaslStepRequest, r: Reader): void {
   }
 }
 
-export const SaslStepRequestDescription: DescriptionOf<SaslStepRequest> = {
+export const SaslStepRequestDescription: DescriptionOf<SaslStepRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.SaslStepRequest',
   syntax: 'proto3',
   since: undefined,
   create: newSaslStepRequest,
   encode: encodeSaslStepRequest,
   decode: decodeSaslStepRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'mechanism',
@@ -555,7 +555,7 @@ export const SaslStepRequestDescription: DescriptionOf<SaslStepRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface SaslStepResponse {
   header: ResponseHeader | undefined;
@@ -660,14 +660,14 @@ export function mergeSaslStepResponse(m: SaslStepResponse, r: Reader): void {
   }
 }
 
-export const SaslStepResponseDescription: DescriptionOf<SaslStepResponse> = {
+export const SaslStepResponseDescription: DescriptionOf<SaslStepResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.SaslStepResponse',
   syntax: 'proto3',
   since: undefined,
   create: newSaslStepResponse,
   encode: encodeSaslStepResponse,
   decode: decodeSaslStepResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -729,7 +729,7 @@ export const SaslStepResponseDescription: DescriptionOf<SaslStepResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TenantRequest {
   name: string;
@@ -792,14 +792,14 @@ export function mergeTenantRequest(m: TenantRequest, r: Reader): void {
   }
 }
 
-export const TenantRequestDescription: DescriptionOf<TenantRequest> = {
+export const TenantRequestDescription: DescriptionOf<TenantRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantRequest',
   syntax: 'proto3',
   since: undefined,
   create: newTenantRequest,
   encode: encodeTenantRequest,
   decode: decodeTenantRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -816,7 +816,7 @@ export const TenantRequestDescription: DescriptionOf<TenantRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TenantLimitsRequest {
   name: string;
@@ -915,14 +915,14 @@ export function mergeTenantLimitsRequest(m: TenantLimitsRequest, r: Reader): voi
   }
 }
 
-export const TenantLimitsRequestDescription: DescriptionOf<TenantLimitsRequest> = {
+export const TenantLimitsRequestDescription: DescriptionOf<TenantLimitsRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantLimitsRequest',
   syntax: 'proto3',
   since: undefined,
   create: newTenantLimitsRequest,
   encode: encodeTenantLimitsRequest,
   decode: decodeTenantLimitsRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -984,7 +984,7 @@ export const TenantLimitsRequestDescription: DescriptionOf<TenantLimitsRequest> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface TenantUserRequest {
   name: string;
@@ -1059,14 +1059,14 @@ export function mergeTenantUserRequest(m: TenantUserRequest, r: Reader): void {
   }
 }
 
-export const TenantUserRequestDescription: DescriptionOf<TenantUserRequest> = {
+export const TenantUserRequestDescription: DescriptionOf<TenantUserRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantUserRequest',
   syntax: 'proto3',
   since: undefined,
   create: newTenantUserRequest,
   encode: encodeTenantUserRequest,
   decode: decodeTenantUserRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -1098,7 +1098,7 @@ export const TenantUserRequestDescription: DescriptionOf<TenantUserRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TenantListRequest {
 }
@@ -1139,15 +1139,15 @@ export function mergeTenantListRequest(_m: TenantListRequest, r: Reader): void {
   }
 }
 
-export const TenantListRequestDescription: DescriptionOf<TenantListRequest> = {
+export const TenantListRequestDescription: DescriptionOf<TenantListRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantListRequest',
   syntax: 'proto3',
   since: undefined,
   create: newTenantListRequest,
   encode: encodeTenantListRequest,
   decode: decodeTenantListRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface TenantUsage {
   bytes: number;
@@ -1234,14 +1234,14 @@ export function mergeTenantUsage(m: TenantUsage, r: Reader): void {
   }
 }
 
-export const TenantUsageDescription: DescriptionOf<TenantUsage> = {
+export const TenantUsageDescription: DescriptionOf<TenantUsage> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantUsage',
   syntax: 'proto3',
   since: undefined,
   create: newTenantUsage,
   encode: encodeTenantUsage,
   decode: decodeTenantUsage,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'bytes',
@@ -1288,7 +1288,7 @@ export const TenantUsageDescription: DescriptionOf<TenantUsage> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TenantInfo {
   name: string;
@@ -1443,14 +1443,14 @@ export function mergeTenantInfo(m: TenantInfo, r: Reader): void {
   }
 }
 
-export const TenantInfoDescription: DescriptionOf<TenantInfo> = {
+export const TenantInfoDescription: DescriptionOf<TenantInfo> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantInfo',
   syntax: 'proto3',
   since: undefined,
   create: newTenantInfo,
   encode: encodeTenantInfo,
   decode: decodeTenantInfo,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -1572,7 +1572,7 @@ export const TenantInfoDescription: DescriptionOf<TenantInfo> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TenantResponse {
   header: ResponseHeader | undefined;
@@ -1659,14 +1659,14 @@ export function mergeTenantResponse(m: TenantResponse, r: Reader): void {
   }
 }
 
-export const TenantResponseDescription: DescriptionOf<TenantResponse> = {
+export const TenantResponseDescription: DescriptionOf<TenantResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantResponse',
   syntax: 'proto3',
   since: undefined,
   create: newTenantResponse,
   encode: encodeTenantResponse,
   decode: decodeTenantResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -1698,7 +1698,7 @@ export const TenantResponseDescription: DescriptionOf<TenantResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TenantListResponse {
   header: ResponseHeader | undefined;
@@ -1787,14 +1787,14 @@ export function mergeTenantListResponse(m: TenantListResponse, r: Reader): void 
   }
 }
 
-export const TenantListResponseDescription: DescriptionOf<TenantListResponse> = {
+export const TenantListResponseDescription: DescriptionOf<TenantListResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TenantListResponse',
   syntax: 'proto3',
   since: undefined,
   create: newTenantListResponse,
   encode: encodeTenantListResponse,
   decode: decodeTenantListResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -1826,7 +1826,7 @@ export const TenantListResponseDescription: DescriptionOf<TenantListResponse> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface TopRequest {
   windowSeconds: number;
@@ -1889,14 +1889,14 @@ export function mergeTopRequest(m: TopRequest, r: Reader): void {
   }
 }
 
-export const TopRequestDescription: DescriptionOf<TopRequest> = {
+export const TopRequestDescription: DescriptionOf<TopRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TopRequest',
   syntax: 'proto3',
   since: undefined,
   create: newTopRequest,
   encode: encodeTopRequest,
   decode: decodeTopRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'window_seconds',
@@ -1913,7 +1913,7 @@ export const TopRequestDescription: DescriptionOf<TopRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TrafficSubject {
   user: string;
@@ -2036,14 +2036,14 @@ export function mergeTrafficSubject(m: TrafficSubject, r: Reader): void {
   }
 }
 
-export const TrafficSubjectDescription: DescriptionOf<TrafficSubject> = {
+export const TrafficSubjectDescription: DescriptionOf<TrafficSubject> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TrafficSubject',
   syntax: 'proto3',
   since: undefined,
   create: newTrafficSubject,
   encode: encodeTrafficSubject,
   decode: decodeTrafficSubject,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'user',
@@ -2135,7 +2135,7 @@ export const TrafficSubjectDescription: DescriptionOf<TrafficSubject> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TrafficRow {
   subject: TrafficSubject | undefined;
@@ -2312,14 +2312,14 @@ export function mergeTrafficRow(m: TrafficRow, r: Reader): void {
   }
 }
 
-export const TrafficRowDescription: DescriptionOf<TrafficRow> = {
+export const TrafficRowDescription: DescriptionOf<TrafficRow> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TrafficRow',
   syntax: 'proto3',
   since: undefined,
   create: newTrafficRow,
   encode: encodeTrafficRow,
   decode: decodeTrafficRow,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'subject',
@@ -2471,7 +2471,7 @@ export const TrafficRowDescription: DescriptionOf<TrafficRow> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface SlowRequest {
   subject: TrafficSubject | undefined;
@@ -2588,14 +2588,14 @@ export function mergeSlowRequest(m: SlowRequest, r: Reader): void {
   }
 }
 
-export const SlowRequestDescription: DescriptionOf<SlowRequest> = {
+export const SlowRequestDescription: DescriptionOf<SlowRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.SlowRequest',
   syntax: 'proto3',
   since: undefined,
   create: newSlowRequest,
   encode: encodeSlowRequest,
   decode: decodeSlowRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'subject',
@@ -2672,7 +2672,7 @@ export const SlowRequestDescription: DescriptionOf<SlowRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface WatcherGroup {
   subject: TrafficSubject | undefined;
@@ -2777,14 +2777,14 @@ export function mergeWatcherGroup(m: WatcherGroup, r: Reader): void {
   }
 }
 
-export const WatcherGroupDescription: DescriptionOf<WatcherGroup> = {
+export const WatcherGroupDescription: DescriptionOf<WatcherGroup> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.WatcherGroup',
   syntax: 'proto3',
   since: undefined,
   create: newWatcherGroup,
   encode: encodeWatcherGroup,
   decode: decodeWatcherGroup,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'subject',
@@ -2846,7 +2846,7 @@ export const WatcherGroupDescription: DescriptionOf<WatcherGroup> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface TopResponse {
   header: ResponseHeader | undefined;
@@ -3149,14 +3149,14 @@ export function mergeTopResponse(m: TopResponse, r: Reader): void {
   }
 }
 
-export const TopResponseDescription: DescriptionOf<TopResponse> = {
+export const TopResponseDescription: DescriptionOf<TopResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.TopResponse',
   syntax: 'proto3',
   since: undefined,
   create: newTopResponse,
   encode: encodeTopResponse,
   decode: decodeTopResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -3368,7 +3368,7 @@ export const TopResponseDescription: DescriptionOf<TopResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface KeyUsageRequest {
   prefix: string;
@@ -3467,14 +3467,14 @@ export function mergeKeyUsageRequest(m: KeyUsageRequest, r: Reader): void {
   }
 }
 
-export const KeyUsageRequestDescription: DescriptionOf<KeyUsageRequest> = {
+export const KeyUsageRequestDescription: DescriptionOf<KeyUsageRequest> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.KeyUsageRequest',
   syntax: 'proto3',
   since: undefined,
   create: newKeyUsageRequest,
   encode: encodeKeyUsageRequest,
   decode: decodeKeyUsageRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'prefix',
@@ -3536,7 +3536,7 @@ export const KeyUsageRequestDescription: DescriptionOf<KeyUsageRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface PrefixUsage {
   prefix: string;
@@ -3635,14 +3635,14 @@ export function mergePrefixUsage(m: PrefixUsage, r: Reader): void {
   }
 }
 
-export const PrefixUsageDescription: DescriptionOf<PrefixUsage> = {
+export const PrefixUsageDescription: DescriptionOf<PrefixUsage> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.PrefixUsage',
   syntax: 'proto3',
   since: undefined,
   create: newPrefixUsage,
   encode: encodePrefixUsage,
   decode: decodePrefixUsage,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'prefix',
@@ -3704,7 +3704,7 @@ export const PrefixUsageDescription: DescriptionOf<PrefixUsage> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface KeySize {
   key: string;
@@ -3779,14 +3779,14 @@ export function mergeKeySize(m: KeySize, r: Reader): void {
   }
 }
 
-export const KeySizeDescription: DescriptionOf<KeySize> = {
+export const KeySizeDescription: DescriptionOf<KeySize> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.KeySize',
   syntax: 'proto3',
   since: undefined,
   create: newKeySize,
   encode: encodeKeySize,
   decode: decodeKeySize,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -3818,7 +3818,7 @@ export const KeySizeDescription: DescriptionOf<KeySize> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface KeyUsageResponse {
   header: ResponseHeader | undefined;
@@ -3969,14 +3969,14 @@ export function mergeKeyUsageResponse(m: KeyUsageResponse, r: Reader): void {
   }
 }
 
-export const KeyUsageResponseDescription: DescriptionOf<KeyUsageResponse> = {
+export const KeyUsageResponseDescription: DescriptionOf<KeyUsageResponse> = /* @__PURE__ */ describeMessage({
   name: 'etcdts.v1.KeyUsageResponse',
   syntax: 'proto3',
   since: undefined,
   create: newKeyUsageResponse,
   encode: encodeKeyUsageResponse,
   decode: decodeKeyUsageResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -4068,4 +4068,4 @@ export const KeyUsageResponseDescription: DescriptionOf<KeyUsageResponse> = {
       since: undefined,
     },
   ],
-};
+});

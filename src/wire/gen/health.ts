@@ -4,7 +4,7 @@
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
-import { type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeText } from '../utf8.js';
 import { sizeBlock, sizeVarint } from '../varint.js';
@@ -88,14 +88,14 @@ export function mergeHealthCheckRequest(m: HealthCheckRequest, r: Reader): void 
   }
 }
 
-export const HealthCheckRequestDescription: DescriptionOf<HealthCheckRequest> = {
+export const HealthCheckRequestDescription: DescriptionOf<HealthCheckRequest> = /* @__PURE__ */ describeMessage({
   name: 'grpc.health.v1.HealthCheckRequest',
   syntax: 'proto3',
   since: undefined,
   create: newHealthCheckRequest,
   encode: encodeHealthCheckRequest,
   decode: decodeHealthCheckRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'service',
@@ -112,7 +112,7 @@ export const HealthCheckRequestDescription: DescriptionOf<HealthCheckRequest> = 
       since: undefined,
     },
   ],
-};
+});
 
 export interface HealthCheckResponse {
   status: number;
@@ -175,14 +175,14 @@ export function mergeHealthCheckResponse(m: HealthCheckResponse, r: Reader): voi
   }
 }
 
-export const HealthCheckResponseDescription: DescriptionOf<HealthCheckResponse> = {
+export const HealthCheckResponseDescription: DescriptionOf<HealthCheckResponse> = /* @__PURE__ */ describeMessage({
   name: 'grpc.health.v1.HealthCheckResponse',
   syntax: 'proto3',
   since: undefined,
   create: newHealthCheckResponse,
   encode: encodeHealthCheckResponse,
   decode: decodeHealthCheckResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'status',
@@ -199,7 +199,7 @@ export const HealthCheckResponseDescription: DescriptionOf<HealthCheckResponse> 
       since: undefined,
     },
   ],
-};
+});
 
 export interface HealthListRequest {
 }
@@ -240,15 +240,15 @@ export function mergeHealthListRequest(_m: HealthListRequest, r: Reader): void {
   }
 }
 
-export const HealthListRequestDescription: DescriptionOf<HealthListRequest> = {
+export const HealthListRequestDescription: DescriptionOf<HealthListRequest> = /* @__PURE__ */ describeMessage({
   name: 'grpc.health.v1.HealthListRequest',
   syntax: 'proto3',
   since: undefined,
   create: newHealthListRequest,
   encode: encodeHealthListRequest,
   decode: decodeHealthListRequest,
-  fields: [],
-};
+  fields: () => [],
+});
 
 export interface HealthListResponse {
   statuses: Map<string, HealthCheckResponse>;
@@ -332,14 +332,14 @@ export function mergeHealthListResponse(m: HealthListResponse, r: Reader): void 
   }
 }
 
-export const HealthListResponseDescription: DescriptionOf<HealthListResponse> = {
+export const HealthListResponseDescription: DescriptionOf<HealthListResponse> = /* @__PURE__ */ describeMessage({
   name: 'grpc.health.v1.HealthListResponse',
   syntax: 'proto3',
   since: undefined,
   create: newHealthListResponse,
   encode: encodeHealthListResponse,
   decode: decodeHealthListResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'statuses',
@@ -356,4 +356,4 @@ export const HealthListResponseDescription: DescriptionOf<HealthListResponse> = 
       since: undefined,
     },
   ],
-};
+});

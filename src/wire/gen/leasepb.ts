@@ -4,7 +4,7 @@
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
-import { type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
 import { LeaseTimeToLiveRequestDescription, LeaseTimeToLiveResponseDescription, mergeLeaseTimeToLiveRequest, mergeLeaseTimeToLiveResponse, newLeaseTimeToLiveRequest, newLeaseTimeToLiveResponse, prependLeaseTimeToLiveRequest, prependLeaseTimeToLiveResponse, sizeLeaseTimeToLiveRequest, sizeLeaseTimeToLiveResponse, type LeaseTimeToLiveRequest, type LeaseTimeToLiveResponse } from './etcdserverpb.js';
@@ -94,14 +94,14 @@ export function mergeLease(m: Lease, r: Reader): void {
   }
 }
 
-export const LeaseDescription: DescriptionOf<Lease> = {
+export const LeaseDescription: DescriptionOf<Lease> = /* @__PURE__ */ describeMessage({
   name: 'leasepb.Lease',
   syntax: 'proto3',
   since: undefined,
   create: newLease,
   encode: encodeLease,
   decode: decodeLease,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -148,7 +148,7 @@ export const LeaseDescription: DescriptionOf<Lease> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseInternalRequest {
   leaseTimeToLiveRequest: LeaseTimeToLiveRequest | undefined;
@@ -217,14 +217,14 @@ export function mergeLeaseInternalRequest(m: LeaseInternalRequest, r: Reader): v
   }
 }
 
-export const LeaseInternalRequestDescription: DescriptionOf<LeaseInternalRequest> = {
+export const LeaseInternalRequestDescription: DescriptionOf<LeaseInternalRequest> = /* @__PURE__ */ describeMessage({
   name: 'leasepb.LeaseInternalRequest',
   syntax: 'proto3',
   since: undefined,
   create: newLeaseInternalRequest,
   encode: encodeLeaseInternalRequest,
   decode: decodeLeaseInternalRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'LeaseTimeToLiveRequest',
@@ -241,7 +241,7 @@ export const LeaseInternalRequestDescription: DescriptionOf<LeaseInternalRequest
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaseInternalResponse {
   leaseTimeToLiveResponse: LeaseTimeToLiveResponse | undefined;
@@ -310,14 +310,14 @@ export function mergeLeaseInternalResponse(m: LeaseInternalResponse, r: Reader):
   }
 }
 
-export const LeaseInternalResponseDescription: DescriptionOf<LeaseInternalResponse> = {
+export const LeaseInternalResponseDescription: DescriptionOf<LeaseInternalResponse> = /* @__PURE__ */ describeMessage({
   name: 'leasepb.LeaseInternalResponse',
   syntax: 'proto3',
   since: undefined,
   create: newLeaseInternalResponse,
   encode: encodeLeaseInternalResponse,
   decode: decodeLeaseInternalResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'LeaseTimeToLiveResponse',
@@ -334,4 +334,4 @@ export const LeaseInternalResponseDescription: DescriptionOf<LeaseInternalRespon
       since: undefined,
     },
   ],
-};
+});

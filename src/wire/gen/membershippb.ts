@@ -4,7 +4,7 @@
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
-import { type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeText } from '../utf8.js';
 import { sizeBlock, sizeIdentity } from '../varint.js';
@@ -84,14 +84,14 @@ export function mergeRaftAttributes(m: RaftAttributes, r: Reader): void {
   }
 }
 
-export const RaftAttributesDescription: DescriptionOf<RaftAttributes> = {
+export const RaftAttributesDescription: DescriptionOf<RaftAttributes> = /* @__PURE__ */ describeMessage({
   name: 'membershippb.RaftAttributes',
   syntax: 'proto3',
   since: '3.5',
   create: newRaftAttributes,
   encode: encodeRaftAttributes,
   decode: decodeRaftAttributes,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'peer_urls',
@@ -123,7 +123,7 @@ export const RaftAttributesDescription: DescriptionOf<RaftAttributes> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Attributes {
   name: string;
@@ -200,14 +200,14 @@ export function mergeAttributes(m: Attributes, r: Reader): void {
   }
 }
 
-export const AttributesDescription: DescriptionOf<Attributes> = {
+export const AttributesDescription: DescriptionOf<Attributes> = /* @__PURE__ */ describeMessage({
   name: 'membershippb.Attributes',
   syntax: 'proto3',
   since: '3.5',
   create: newAttributes,
   encode: encodeAttributes,
   decode: decodeAttributes,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -239,7 +239,7 @@ export const AttributesDescription: DescriptionOf<Attributes> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Member {
   id: bigint;
@@ -338,14 +338,14 @@ export function mergeMember(m: Member, r: Reader): void {
   }
 }
 
-export const MemberDescription: DescriptionOf<Member> = {
+export const MemberDescription: DescriptionOf<Member> = /* @__PURE__ */ describeMessage({
   name: 'membershippb.Member',
   syntax: 'proto3',
   since: '3.5',
   create: newMember,
   encode: encodeMember,
   decode: decodeMember,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ID',
@@ -392,7 +392,7 @@ export const MemberDescription: DescriptionOf<Member> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ClusterVersionSetRequest {
   ver: string;
@@ -455,14 +455,14 @@ export function mergeClusterVersionSetRequest(m: ClusterVersionSetRequest, r: Re
   }
 }
 
-export const ClusterVersionSetRequestDescription: DescriptionOf<ClusterVersionSetRequest> = {
+export const ClusterVersionSetRequestDescription: DescriptionOf<ClusterVersionSetRequest> = /* @__PURE__ */ describeMessage({
   name: 'membershippb.ClusterVersionSetRequest',
   syntax: 'proto3',
   since: '3.5',
   create: newClusterVersionSetRequest,
   encode: encodeClusterVersionSetRequest,
   decode: decodeClusterVersionSetRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'ver',
@@ -479,7 +479,7 @@ export const ClusterVersionSetRequestDescription: DescriptionOf<ClusterVersionSe
       since: undefined,
     },
   ],
-};
+});
 
 export interface ClusterMemberAttrSetRequest {
   memberId: bigint;
@@ -560,14 +560,14 @@ export function mergeClusterMemberAttrSetRequest(m: ClusterMemberAttrSetRequest,
   }
 }
 
-export const ClusterMemberAttrSetRequestDescription: DescriptionOf<ClusterMemberAttrSetRequest> = {
+export const ClusterMemberAttrSetRequestDescription: DescriptionOf<ClusterMemberAttrSetRequest> = /* @__PURE__ */ describeMessage({
   name: 'membershippb.ClusterMemberAttrSetRequest',
   syntax: 'proto3',
   since: '3.5',
   create: newClusterMemberAttrSetRequest,
   encode: encodeClusterMemberAttrSetRequest,
   decode: decodeClusterMemberAttrSetRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'member_ID',
@@ -599,7 +599,7 @@ export const ClusterMemberAttrSetRequestDescription: DescriptionOf<ClusterMember
       since: undefined,
     },
   ],
-};
+});
 
 export interface DowngradeInfoSetRequest {
   enabled: boolean;
@@ -674,14 +674,14 @@ export function mergeDowngradeInfoSetRequest(m: DowngradeInfoSetRequest, r: Read
   }
 }
 
-export const DowngradeInfoSetRequestDescription: DescriptionOf<DowngradeInfoSetRequest> = {
+export const DowngradeInfoSetRequestDescription: DescriptionOf<DowngradeInfoSetRequest> = /* @__PURE__ */ describeMessage({
   name: 'membershippb.DowngradeInfoSetRequest',
   syntax: 'proto3',
   since: '3.5',
   create: newDowngradeInfoSetRequest,
   encode: encodeDowngradeInfoSetRequest,
   decode: decodeDowngradeInfoSetRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'enabled',
@@ -713,4 +713,4 @@ export const DowngradeInfoSetRequestDescription: DescriptionOf<DowngradeInfoSetR
       since: undefined,
     },
   ],
-};
+});

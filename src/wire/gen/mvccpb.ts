@@ -5,7 +5,7 @@
 
 import { type Arena } from '../../base/arena.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
 
@@ -144,14 +144,14 @@ export function mergeKeyValue(m: KeyValue, r: Reader): void {
   }
 }
 
-export const KeyValueDescription: DescriptionOf<KeyValue> = {
+export const KeyValueDescription: DescriptionOf<KeyValue> = /* @__PURE__ */ describeMessage({
   name: 'mvccpb.KeyValue',
   syntax: 'proto3',
   since: undefined,
   create: newKeyValue,
   encode: encodeKeyValue,
   decode: decodeKeyValue,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -243,7 +243,7 @@ export const KeyValueDescription: DescriptionOf<KeyValue> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Event {
   type: number;
@@ -342,14 +342,14 @@ export function mergeEvent(m: Event, r: Reader): void {
   }
 }
 
-export const EventDescription: DescriptionOf<Event> = {
+export const EventDescription: DescriptionOf<Event> = /* @__PURE__ */ describeMessage({
   name: 'mvccpb.Event',
   syntax: 'proto3',
   since: undefined,
   create: newEvent,
   encode: encodeEvent,
   decode: decodeEvent,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'type',
@@ -396,4 +396,4 @@ export const EventDescription: DescriptionOf<Event> = {
       since: undefined,
     },
   ],
-};
+});

@@ -5,7 +5,7 @@
 
 import { type Arena } from '../../base/arena.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeText } from '../utf8.js';
 import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
@@ -111,14 +111,14 @@ export function mergeExportTraceServiceRequest(m: ExportTraceServiceRequest, r: 
   }
 }
 
-export const ExportTraceServiceRequestDescription: DescriptionOf<ExportTraceServiceRequest> = {
+export const ExportTraceServiceRequestDescription: DescriptionOf<ExportTraceServiceRequest> = /* @__PURE__ */ describeMessage({
   name: 'otlp.ExportTraceServiceRequest',
   syntax: 'proto3',
   since: undefined,
   create: newExportTraceServiceRequest,
   encode: encodeExportTraceServiceRequest,
   decode: decodeExportTraceServiceRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'resource_spans',
@@ -135,7 +135,7 @@ export const ExportTraceServiceRequestDescription: DescriptionOf<ExportTraceServ
       since: undefined,
     },
   ],
-};
+});
 
 export interface ExportTraceServiceResponse {
   partialSuccess: ExportTracePartialSuccess | undefined;
@@ -204,14 +204,14 @@ export function mergeExportTraceServiceResponse(m: ExportTraceServiceResponse, r
   }
 }
 
-export const ExportTraceServiceResponseDescription: DescriptionOf<ExportTraceServiceResponse> = {
+export const ExportTraceServiceResponseDescription: DescriptionOf<ExportTraceServiceResponse> = /* @__PURE__ */ describeMessage({
   name: 'otlp.ExportTraceServiceResponse',
   syntax: 'proto3',
   since: undefined,
   create: newExportTraceServiceResponse,
   encode: encodeExportTraceServiceResponse,
   decode: decodeExportTraceServiceResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'partial_success',
@@ -228,7 +228,7 @@ export const ExportTraceServiceResponseDescription: DescriptionOf<ExportTraceSer
       since: undefined,
     },
   ],
-};
+});
 
 export interface ExportTracePartialSuccess {
   rejectedSpans: number;
@@ -303,14 +303,14 @@ export function mergeExportTracePartialSuccess(m: ExportTracePartialSuccess, r: 
   }
 }
 
-export const ExportTracePartialSuccessDescription: DescriptionOf<ExportTracePartialSuccess> = {
+export const ExportTracePartialSuccessDescription: DescriptionOf<ExportTracePartialSuccess> = /* @__PURE__ */ describeMessage({
   name: 'otlp.ExportTracePartialSuccess',
   syntax: 'proto3',
   since: undefined,
   create: newExportTracePartialSuccess,
   encode: encodeExportTracePartialSuccess,
   decode: decodeExportTracePartialSuccess,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'rejected_spans',
@@ -342,7 +342,7 @@ export const ExportTracePartialSuccessDescription: DescriptionOf<ExportTracePart
       since: undefined,
     },
   ],
-};
+});
 
 export interface ResourceSpans {
   resource: Resource | undefined;
@@ -443,14 +443,14 @@ export function mergeResourceSpans(m: ResourceSpans, r: Reader): void {
   }
 }
 
-export const ResourceSpansDescription: DescriptionOf<ResourceSpans> = {
+export const ResourceSpansDescription: DescriptionOf<ResourceSpans> = /* @__PURE__ */ describeMessage({
   name: 'otlp.ResourceSpans',
   syntax: 'proto3',
   since: undefined,
   create: newResourceSpans,
   encode: encodeResourceSpans,
   decode: decodeResourceSpans,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'resource',
@@ -497,7 +497,7 @@ export const ResourceSpansDescription: DescriptionOf<ResourceSpans> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Resource {
   attributes: KeyValue[];
@@ -568,14 +568,14 @@ export function mergeResource(m: Resource, r: Reader): void {
   }
 }
 
-export const ResourceDescription: DescriptionOf<Resource> = {
+export const ResourceDescription: DescriptionOf<Resource> = /* @__PURE__ */ describeMessage({
   name: 'otlp.Resource',
   syntax: 'proto3',
   since: undefined,
   create: newResource,
   encode: encodeResource,
   decode: decodeResource,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'attributes',
@@ -592,7 +592,7 @@ export const ResourceDescription: DescriptionOf<Resource> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ScopeSpans {
   scope: InstrumentationScope | undefined;
@@ -693,14 +693,14 @@ export function mergeScopeSpans(m: ScopeSpans, r: Reader): void {
   }
 }
 
-export const ScopeSpansDescription: DescriptionOf<ScopeSpans> = {
+export const ScopeSpansDescription: DescriptionOf<ScopeSpans> = /* @__PURE__ */ describeMessage({
   name: 'otlp.ScopeSpans',
   syntax: 'proto3',
   since: undefined,
   create: newScopeSpans,
   encode: encodeScopeSpans,
   decode: decodeScopeSpans,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'scope',
@@ -747,7 +747,7 @@ export const ScopeSpansDescription: DescriptionOf<ScopeSpans> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface InstrumentationScope {
   name: string;
@@ -822,14 +822,14 @@ export function mergeInstrumentationScope(m: InstrumentationScope, r: Reader): v
   }
 }
 
-export const InstrumentationScopeDescription: DescriptionOf<InstrumentationScope> = {
+export const InstrumentationScopeDescription: DescriptionOf<InstrumentationScope> = /* @__PURE__ */ describeMessage({
   name: 'otlp.InstrumentationScope',
   syntax: 'proto3',
   since: undefined,
   create: newInstrumentationScope,
   encode: encodeInstrumentationScope,
   decode: decodeInstrumentationScope,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -861,7 +861,7 @@ export const InstrumentationScopeDescription: DescriptionOf<InstrumentationScope
       since: undefined,
     },
   ],
-};
+});
 
 export interface Span {
   traceId: Uint8Array;
@@ -1078,14 +1078,14 @@ export function mergeSpan(m: Span, r: Reader): void {
   }
 }
 
-export const SpanDescription: DescriptionOf<Span> = {
+export const SpanDescription: DescriptionOf<Span> = /* @__PURE__ */ describeMessage({
   name: 'otlp.Span',
   syntax: 'proto3',
   since: undefined,
   create: newSpan,
   encode: encodeSpan,
   decode: decodeSpan,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'trace_id',
@@ -1267,7 +1267,7 @@ export const SpanDescription: DescriptionOf<Span> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface SpanEvent {
   timeUnixNano: bigint;
@@ -1362,14 +1362,14 @@ export function mergeSpanEvent(m: SpanEvent, r: Reader): void {
   }
 }
 
-export const SpanEventDescription: DescriptionOf<SpanEvent> = {
+export const SpanEventDescription: DescriptionOf<SpanEvent> = /* @__PURE__ */ describeMessage({
   name: 'otlp.SpanEvent',
   syntax: 'proto3',
   since: undefined,
   create: newSpanEvent,
   encode: encodeSpanEvent,
   decode: decodeSpanEvent,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'time_unix_nano',
@@ -1416,7 +1416,7 @@ export const SpanEventDescription: DescriptionOf<SpanEvent> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Status {
   message: string;
@@ -1491,14 +1491,14 @@ export function mergeStatus(m: Status, r: Reader): void {
   }
 }
 
-export const StatusDescription: DescriptionOf<Status> = {
+export const StatusDescription: DescriptionOf<Status> = /* @__PURE__ */ describeMessage({
   name: 'otlp.Status',
   syntax: 'proto3',
   since: undefined,
   create: newStatus,
   encode: encodeStatus,
   decode: decodeStatus,
-  fields: [
+  fields: () => [
     {
       number: 2,
       name: 'message',
@@ -1530,7 +1530,7 @@ export const StatusDescription: DescriptionOf<Status> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface KeyValue {
   key: string;
@@ -1611,14 +1611,14 @@ export function mergeKeyValue(m: KeyValue, r: Reader): void {
   }
 }
 
-export const KeyValueDescription: DescriptionOf<KeyValue> = {
+export const KeyValueDescription: DescriptionOf<KeyValue> = /* @__PURE__ */ describeMessage({
   name: 'otlp.KeyValue',
   syntax: 'proto3',
   since: undefined,
   create: newKeyValue,
   encode: encodeKeyValue,
   decode: decodeKeyValue,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -1650,7 +1650,7 @@ export const KeyValueDescription: DescriptionOf<KeyValue> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface AnyValue {
   stringValue: string | undefined;
@@ -1743,14 +1743,14 @@ export function mergeAnyValue(m: AnyValue, r: Reader): void {
   }
 }
 
-export const AnyValueDescription: DescriptionOf<AnyValue> = {
+export const AnyValueDescription: DescriptionOf<AnyValue> = /* @__PURE__ */ describeMessage({
   name: 'otlp.AnyValue',
   syntax: 'proto3',
   since: undefined,
   create: newAnyValue,
   encode: encodeAnyValue,
   decode: decodeAnyValue,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'string_value',
@@ -1797,4 +1797,4 @@ export const AnyValueDescription: DescriptionOf<AnyValue> = {
       since: undefined,
     },
   ],
-};
+});

@@ -4,7 +4,7 @@
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
-import { type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type EnumDescription, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
 
@@ -213,14 +213,14 @@ export function mergeEntry(m: Entry, r: Reader): void {
   }
 }
 
-export const EntryDescription: DescriptionOf<Entry> = {
+export const EntryDescription: DescriptionOf<Entry> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.Entry',
   syntax: 'proto2',
   since: undefined,
   create: newEntry,
   encode: encodeEntry,
   decode: decodeEntry,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'Type',
@@ -282,7 +282,7 @@ export const EntryDescription: DescriptionOf<Entry> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface SnapshotMetadata {
   confState: ConfState | undefined;
@@ -383,14 +383,14 @@ export function mergeSnapshotMetadata(m: SnapshotMetadata, r: Reader): void {
   }
 }
 
-export const SnapshotMetadataDescription: DescriptionOf<SnapshotMetadata> = {
+export const SnapshotMetadataDescription: DescriptionOf<SnapshotMetadata> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.SnapshotMetadata',
   syntax: 'proto2',
   since: undefined,
   create: newSnapshotMetadata,
   encode: encodeSnapshotMetadata,
   decode: decodeSnapshotMetadata,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'conf_state',
@@ -437,7 +437,7 @@ export const SnapshotMetadataDescription: DescriptionOf<SnapshotMetadata> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Snapshot {
   data: Uint8Array | undefined;
@@ -518,14 +518,14 @@ export function mergeSnapshot(m: Snapshot, r: Reader): void {
   }
 }
 
-export const SnapshotDescription: DescriptionOf<Snapshot> = {
+export const SnapshotDescription: DescriptionOf<Snapshot> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.Snapshot',
   syntax: 'proto2',
   since: undefined,
   create: newSnapshot,
   encode: encodeSnapshot,
   decode: decodeSnapshot,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'data',
@@ -557,7 +557,7 @@ export const SnapshotDescription: DescriptionOf<Snapshot> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Message {
   type: number;
@@ -822,14 +822,14 @@ export function mergeMessage(m: Message, r: Reader): void {
   }
 }
 
-export const MessageDescription: DescriptionOf<Message> = {
+export const MessageDescription: DescriptionOf<Message> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.Message',
   syntax: 'proto2',
   since: undefined,
   create: newMessage,
   encode: encodeMessage,
   decode: decodeMessage,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'type',
@@ -1041,7 +1041,7 @@ export const MessageDescription: DescriptionOf<Message> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface HardState {
   term: number;
@@ -1122,14 +1122,14 @@ export function mergeHardState(m: HardState, r: Reader): void {
   }
 }
 
-export const HardStateDescription: DescriptionOf<HardState> = {
+export const HardStateDescription: DescriptionOf<HardState> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.HardState',
   syntax: 'proto2',
   since: undefined,
   create: newHardState,
   encode: encodeHardState,
   decode: decodeHardState,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'term',
@@ -1176,7 +1176,7 @@ export const HardStateDescription: DescriptionOf<HardState> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ConfState {
   voters: bigint[];
@@ -1333,14 +1333,14 @@ export function mergeConfState(m: ConfState, r: Reader): void {
   }
 }
 
-export const ConfStateDescription: DescriptionOf<ConfState> = {
+export const ConfStateDescription: DescriptionOf<ConfState> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.ConfState',
   syntax: 'proto2',
   since: undefined,
   create: newConfState,
   encode: encodeConfState,
   decode: decodeConfState,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'voters',
@@ -1417,7 +1417,7 @@ export const ConfStateDescription: DescriptionOf<ConfState> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ConfChange {
   id: bigint;
@@ -1526,14 +1526,14 @@ export function mergeConfChange(m: ConfChange, r: Reader): void {
   }
 }
 
-export const ConfChangeDescription: DescriptionOf<ConfChange> = {
+export const ConfChangeDescription: DescriptionOf<ConfChange> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.ConfChange',
   syntax: 'proto2',
   since: undefined,
   create: newConfChange,
   encode: encodeConfChange,
   decode: decodeConfChange,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'id',
@@ -1595,7 +1595,7 @@ export const ConfChangeDescription: DescriptionOf<ConfChange> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ConfChangeSingle {
   type: number;
@@ -1678,14 +1678,14 @@ export function mergeConfChangeSingle(m: ConfChangeSingle, r: Reader): void {
   }
 }
 
-export const ConfChangeSingleDescription: DescriptionOf<ConfChangeSingle> = {
+export const ConfChangeSingleDescription: DescriptionOf<ConfChangeSingle> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.ConfChangeSingle',
   syntax: 'proto2',
   since: undefined,
   create: newConfChangeSingle,
   encode: encodeConfChangeSingle,
   decode: decodeConfChangeSingle,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'type',
@@ -1717,7 +1717,7 @@ export const ConfChangeSingleDescription: DescriptionOf<ConfChangeSingle> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ConfChangeV2 {
   transition: number;
@@ -1818,14 +1818,14 @@ export function mergeConfChangeV2(m: ConfChangeV2, r: Reader): void {
   }
 }
 
-export const ConfChangeV2Description: DescriptionOf<ConfChangeV2> = {
+export const ConfChangeV2Description: DescriptionOf<ConfChangeV2> = /* @__PURE__ */ describeMessage({
   name: 'raftpb.ConfChangeV2',
   syntax: 'proto2',
   since: undefined,
   create: newConfChangeV2,
   encode: encodeConfChangeV2,
   decode: decodeConfChangeV2,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'transition',
@@ -1872,4 +1872,4 @@ export const ConfChangeV2Description: DescriptionOf<ConfChangeV2> = {
       since: undefined,
     },
   ],
-};
+});

@@ -4,7 +4,7 @@
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
-import { type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeBlock, sizeVarint } from '../varint.js';
 
@@ -79,14 +79,14 @@ export function mergeSnapshot(m: Snapshot, r: Reader): void {
   }
 }
 
-export const SnapshotDescription: DescriptionOf<Snapshot> = {
+export const SnapshotDescription: DescriptionOf<Snapshot> = /* @__PURE__ */ describeMessage({
   name: 'snappb.snapshot',
   syntax: 'proto2',
   since: undefined,
   create: newSnapshot,
   encode: encodeSnapshot,
   decode: decodeSnapshot,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'crc',
@@ -118,4 +118,4 @@ export const SnapshotDescription: DescriptionOf<Snapshot> = {
       since: undefined,
     },
   ],
-};
+});

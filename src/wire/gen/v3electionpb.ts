@@ -5,7 +5,7 @@
 
 import { type Arena } from '../../base/arena.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeBlock, sizeIdentity, sizeVarint } from '../varint.js';
 import { ResponseHeaderDescription, mergeResponseHeader, newResponseHeader, prependResponseHeader, sizeResponseHeader, type ResponseHeader } from './etcdserverpb.js';
@@ -96,14 +96,14 @@ export function mergeCampaignRequest(m: CampaignRequest, r: Reader): void {
   }
 }
 
-export const CampaignRequestDescription: DescriptionOf<CampaignRequest> = {
+export const CampaignRequestDescription: DescriptionOf<CampaignRequest> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.CampaignRequest',
   syntax: 'proto3',
   since: undefined,
   create: newCampaignRequest,
   encode: encodeCampaignRequest,
   decode: decodeCampaignRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -150,7 +150,7 @@ export const CampaignRequestDescription: DescriptionOf<CampaignRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface CampaignResponse {
   header: ResponseHeader | undefined;
@@ -237,14 +237,14 @@ export function mergeCampaignResponse(m: CampaignResponse, r: Reader): void {
   }
 }
 
-export const CampaignResponseDescription: DescriptionOf<CampaignResponse> = {
+export const CampaignResponseDescription: DescriptionOf<CampaignResponse> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.CampaignResponse',
   syntax: 'proto3',
   since: undefined,
   create: newCampaignResponse,
   encode: encodeCampaignResponse,
   decode: decodeCampaignResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -276,7 +276,7 @@ export const CampaignResponseDescription: DescriptionOf<CampaignResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaderKey {
   name: string;
@@ -375,14 +375,14 @@ export function mergeLeaderKey(m: LeaderKey, r: Reader): void {
   }
 }
 
-export const LeaderKeyDescription: DescriptionOf<LeaderKey> = {
+export const LeaderKeyDescription: DescriptionOf<LeaderKey> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.LeaderKey',
   syntax: 'proto3',
   since: undefined,
   create: newLeaderKey,
   encode: encodeLeaderKey,
   decode: decodeLeaderKey,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -444,7 +444,7 @@ export const LeaderKeyDescription: DescriptionOf<LeaderKey> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaderRequest {
   name: string;
@@ -507,14 +507,14 @@ export function mergeLeaderRequest(m: LeaderRequest, r: Reader): void {
   }
 }
 
-export const LeaderRequestDescription: DescriptionOf<LeaderRequest> = {
+export const LeaderRequestDescription: DescriptionOf<LeaderRequest> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.LeaderRequest',
   syntax: 'proto3',
   since: undefined,
   create: newLeaderRequest,
   encode: encodeLeaderRequest,
   decode: decodeLeaderRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -531,7 +531,7 @@ export const LeaderRequestDescription: DescriptionOf<LeaderRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LeaderResponse {
   header: ResponseHeader | undefined;
@@ -618,14 +618,14 @@ export function mergeLeaderResponse(m: LeaderResponse, r: Reader): void {
   }
 }
 
-export const LeaderResponseDescription: DescriptionOf<LeaderResponse> = {
+export const LeaderResponseDescription: DescriptionOf<LeaderResponse> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.LeaderResponse',
   syntax: 'proto3',
   since: undefined,
   create: newLeaderResponse,
   encode: encodeLeaderResponse,
   decode: decodeLeaderResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -657,7 +657,7 @@ export const LeaderResponseDescription: DescriptionOf<LeaderResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ResignRequest {
   leader: LeaderKey | undefined;
@@ -726,14 +726,14 @@ export function mergeResignRequest(m: ResignRequest, r: Reader): void {
   }
 }
 
-export const ResignRequestDescription: DescriptionOf<ResignRequest> = {
+export const ResignRequestDescription: DescriptionOf<ResignRequest> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.ResignRequest',
   syntax: 'proto3',
   since: undefined,
   create: newResignRequest,
   encode: encodeResignRequest,
   decode: decodeResignRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'leader',
@@ -750,7 +750,7 @@ export const ResignRequestDescription: DescriptionOf<ResignRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ResignResponse {
   header: ResponseHeader | undefined;
@@ -819,14 +819,14 @@ export function mergeResignResponse(m: ResignResponse, r: Reader): void {
   }
 }
 
-export const ResignResponseDescription: DescriptionOf<ResignResponse> = {
+export const ResignResponseDescription: DescriptionOf<ResignResponse> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.ResignResponse',
   syntax: 'proto3',
   since: undefined,
   create: newResignResponse,
   encode: encodeResignResponse,
   decode: decodeResignResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -843,7 +843,7 @@ export const ResignResponseDescription: DescriptionOf<ResignResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ProclaimRequest {
   leader: LeaderKey | undefined;
@@ -924,14 +924,14 @@ export function mergeProclaimRequest(m: ProclaimRequest, r: Reader): void {
   }
 }
 
-export const ProclaimRequestDescription: DescriptionOf<ProclaimRequest> = {
+export const ProclaimRequestDescription: DescriptionOf<ProclaimRequest> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.ProclaimRequest',
   syntax: 'proto3',
   since: undefined,
   create: newProclaimRequest,
   encode: encodeProclaimRequest,
   decode: decodeProclaimRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'leader',
@@ -963,7 +963,7 @@ export const ProclaimRequestDescription: DescriptionOf<ProclaimRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface ProclaimResponse {
   header: ResponseHeader | undefined;
@@ -1032,14 +1032,14 @@ export function mergeProclaimResponse(m: ProclaimResponse, r: Reader): void {
   }
 }
 
-export const ProclaimResponseDescription: DescriptionOf<ProclaimResponse> = {
+export const ProclaimResponseDescription: DescriptionOf<ProclaimResponse> = /* @__PURE__ */ describeMessage({
   name: 'v3electionpb.ProclaimResponse',
   syntax: 'proto3',
   since: undefined,
   create: newProclaimResponse,
   encode: encodeProclaimResponse,
   decode: decodeProclaimResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -1056,4 +1056,4 @@ export const ProclaimResponseDescription: DescriptionOf<ProclaimResponse> = {
       since: undefined,
     },
   ],
-};
+});

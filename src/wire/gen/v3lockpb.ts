@@ -4,7 +4,7 @@
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
-import { type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeBlock, sizeIdentity } from '../varint.js';
 import { ResponseHeaderDescription, mergeResponseHeader, newResponseHeader, prependResponseHeader, sizeResponseHeader, type ResponseHeader } from './etcdserverpb.js';
@@ -82,14 +82,14 @@ export function mergeLockRequest(m: LockRequest, r: Reader): void {
   }
 }
 
-export const LockRequestDescription: DescriptionOf<LockRequest> = {
+export const LockRequestDescription: DescriptionOf<LockRequest> = /* @__PURE__ */ describeMessage({
   name: 'v3lockpb.LockRequest',
   syntax: 'proto3',
   since: undefined,
   create: newLockRequest,
   encode: encodeLockRequest,
   decode: decodeLockRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'name',
@@ -121,7 +121,7 @@ export const LockRequestDescription: DescriptionOf<LockRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface LockResponse {
   header: ResponseHeader | undefined;
@@ -202,14 +202,14 @@ export function mergeLockResponse(m: LockResponse, r: Reader): void {
   }
 }
 
-export const LockResponseDescription: DescriptionOf<LockResponse> = {
+export const LockResponseDescription: DescriptionOf<LockResponse> = /* @__PURE__ */ describeMessage({
   name: 'v3lockpb.LockResponse',
   syntax: 'proto3',
   since: undefined,
   create: newLockResponse,
   encode: encodeLockResponse,
   decode: decodeLockResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -241,7 +241,7 @@ export const LockResponseDescription: DescriptionOf<LockResponse> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface UnlockRequest {
   key: string;
@@ -304,14 +304,14 @@ export function mergeUnlockRequest(m: UnlockRequest, r: Reader): void {
   }
 }
 
-export const UnlockRequestDescription: DescriptionOf<UnlockRequest> = {
+export const UnlockRequestDescription: DescriptionOf<UnlockRequest> = /* @__PURE__ */ describeMessage({
   name: 'v3lockpb.UnlockRequest',
   syntax: 'proto3',
   since: undefined,
   create: newUnlockRequest,
   encode: encodeUnlockRequest,
   decode: decodeUnlockRequest,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'key',
@@ -328,7 +328,7 @@ export const UnlockRequestDescription: DescriptionOf<UnlockRequest> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface UnlockResponse {
   header: ResponseHeader | undefined;
@@ -397,14 +397,14 @@ export function mergeUnlockResponse(m: UnlockResponse, r: Reader): void {
   }
 }
 
-export const UnlockResponseDescription: DescriptionOf<UnlockResponse> = {
+export const UnlockResponseDescription: DescriptionOf<UnlockResponse> = /* @__PURE__ */ describeMessage({
   name: 'v3lockpb.UnlockResponse',
   syntax: 'proto3',
   since: undefined,
   create: newUnlockResponse,
   encode: encodeUnlockResponse,
   decode: decodeUnlockResponse,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'header',
@@ -421,4 +421,4 @@ export const UnlockResponseDescription: DescriptionOf<UnlockResponse> = {
       since: undefined,
     },
   ],
-};
+});

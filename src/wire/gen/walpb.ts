@@ -4,7 +4,7 @@
 // the other generated modules; MDescription for code that walks over fields.
 
 import { type Arena } from '../../base/arena.js';
-import { type MessageDescription as DescriptionOf } from '../description.js';
+import { describeMessage, type MessageDescription as DescriptionOf } from '../description.js';
 import { Reader, type Writer, writerOf, written } from '../protobuf.js';
 import { sizeBlock, sizeVarint } from '../varint.js';
 import { ConfStateDescription, mergeConfState, newConfState, prependConfState, sizeConfState, type ConfState } from './raftpb.js';
@@ -90,14 +90,14 @@ export function mergeRecord(m: Record, r: Reader): void {
   }
 }
 
-export const RecordDescription: DescriptionOf<Record> = {
+export const RecordDescription: DescriptionOf<Record> = /* @__PURE__ */ describeMessage({
   name: 'walpb.Record',
   syntax: 'proto2',
   since: undefined,
   create: newRecord,
   encode: encodeRecord,
   decode: decodeRecord,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'type',
@@ -144,7 +144,7 @@ export const RecordDescription: DescriptionOf<Record> = {
       since: undefined,
     },
   ],
-};
+});
 
 export interface Snapshot {
   index: number;
@@ -233,14 +233,14 @@ export function mergeSnapshot(m: Snapshot, r: Reader): void {
   }
 }
 
-export const SnapshotDescription: DescriptionOf<Snapshot> = {
+export const SnapshotDescription: DescriptionOf<Snapshot> = /* @__PURE__ */ describeMessage({
   name: 'walpb.Snapshot',
   syntax: 'proto2',
   since: undefined,
   create: newSnapshot,
   encode: encodeSnapshot,
   decode: decodeSnapshot,
-  fields: [
+  fields: () => [
     {
       number: 1,
       name: 'index',
@@ -287,4 +287,4 @@ export const SnapshotDescription: DescriptionOf<Snapshot> = {
       since: undefined,
     },
   ],
-};
+});

@@ -1,8 +1,8 @@
 // The Huffman code of HPACK: strings in header blocks, decoded four bits at a time.
 //
 // The code is canonical: codes of equal length are consecutive numbers in symbol order. So the list
-// of lengths says everything, and the tables below are computed from it once, when the module
-// loads. Decoding walks a table of (tree node × next four bits): the shortest code has five bits,
+// of lengths says everything, and the tables below are computed from it.
+// Decoding walks a table of (tree node × next four bits): the shortest code has five bits,
 // so a step yields at most one symbol. A string ends with less than eight one-bits of padding.
 // Source: RFC 7541 §5.2 and Appendix B.
 
@@ -23,11 +23,13 @@ const CODE_BITS = [
   30,
 ];
 
-const CODES = canonicalCodes();
+const { codes: CODES, children: CHILDREN } = canonicalCode();
 
 /** A step: the next node, EMITS if a symbol is complete (it is in bits 16 up). -1: no such code. */
 const EMITS = 0x100;
-const { steps: STEPS, mayEnd: MAY_END } = decodingTables();
+/** 0: not computed yet. Computing all steps in advance would cost a short program 5 ms. */
+const STEPS = new Int32Array((SYMBOLS - 1) * 16);
+const MAY_END = paddingNodes();
 
 /**
  * Decodes bytes [start, end) into `target`, which must hold 8/5 of them. Returns how many bytes
@@ -43,10 +45,12 @@ export function decodeHuffman(
   let at = 0;
   for (let i = start; i < end; i++) {
     const byte = bytes[i] as number;
-    let step = STEPS[(node << 4) | (byte >> 4)] as number;
+    const high = (node << 4) | (byte >> 4);
+    let step = STEPS[high] || computeStep(high);
     if (step < 0) return -1;
     if ((step & EMITS) !== 0) target[at++] = step >> 16;
-    step = STEPS[((step & 0xff) << 4) | (byte & 15)] as number;
+    const low = ((step & 0xff) << 4) | (byte & 15);
+    step = STEPS[low] || computeStep(low);
     if (step < 0) return -1;
     if ((step & EMITS) !== 0) target[at++] = step >> 16;
     node = step & 0xff;
@@ -87,65 +91,43 @@ export function encodeHuffman(text: string, target: Uint8Array, at: number): num
   return at;
 }
 
-function canonicalCodes(): Int32Array {
+/**
+ * The code of each symbol, and the code as a binary tree. The children of a node are at 2 × node and
+ * after it: inner nodes count from 0 (the root), leaves are -2 - symbol. Each level of a canonical
+ * code has its leaves first.
+ */
+function canonicalCode(): { codes: Int32Array; children: number[] } {
   const codes = new Int32Array(SYMBOLS);
-  let code = 0;
-  for (let bits = 5; bits <= 30; bits++) {
-    code <<= 1;
-    for (let symbol = 0; symbol < SYMBOLS; symbol++) {
-      if (CODE_BITS[symbol] === bits) codes[symbol] = code++;
+  const children: number[] = [];
+  let innerCount = 1;
+  for (let bits = 1, code = 0; bits <= 30; bits++, code <<= 1) {
+    const levelEnd = 2 * innerCount;
+    for (let at = CODE_BITS.indexOf(bits); at >= 0; at = CODE_BITS.indexOf(bits, at + 1)) {
+      codes[at] = code++;
+      children.push(-2 - at);
     }
+    while (children.length < levelEnd) children.push(innerCount++);
   }
-  return codes;
+  return { codes, children };
 }
 
-/** The code as a binary tree: inner nodes count from 0 (the root), leaves are -2 - symbol. */
-function codeTree(): { left: number[]; right: number[] } {
-  const left: number[] = [0];
-  const right: number[] = [0];
-  for (let symbol = 0; symbol < SYMBOLS; symbol++) {
-    let node = 0;
-    const bits = CODE_BITS[symbol] as number;
-    for (let bit = bits - 1; bit >= 0; bit--) {
-      const side = ((CODES[symbol] as number) >> bit) & 1 ? right : left;
-      if (bit === 0) {
-        side[node] = -2 - symbol;
-      } else {
-        if (side[node] === 0) {
-          side[node] = left.length;
-          left.push(0);
-          right.push(0);
-        }
-        node = side[node] as number;
-      }
+function computeStep(index: number): number {
+  let node = index >> 4;
+  let emitted = 0;
+  for (let bit = 3; bit >= 0 && node >= 0; bit--) {
+    node = CHILDREN[2 * node + ((index >> bit) & 1)];
+    if (node <= -2 && node !== -2 - END_OF_STRING) {
+      emitted = EMITS | ((-2 - node) << 16);
+      node = 0;
     }
   }
-  return { left, right };
+  STEPS[index] = node < 0 ? -1 : node | emitted;
+  return STEPS[index];
 }
 
-function decodingTables(): { steps: Int32Array; mayEnd: Uint8Array } {
-  const { left, right } = codeTree();
-  const steps = new Int32Array(left.length * 16);
-  for (let from = 0; from < left.length; from++) {
-    for (let nibble = 0; nibble < 16; nibble++) {
-      let node = from;
-      let symbol = -1;
-      for (let bit = 3; bit >= 0 && node >= 0; bit--) {
-        node = ((nibble >> bit) & 1 ? right[node] : left[node]) as number;
-        if (node <= -2 && node !== -2 - END_OF_STRING) {
-          symbol = -2 - node;
-          node = 0;
-        }
-      }
-      steps[from * 16 + nibble] = node < 0 ? -1 : symbol < 0 ? node : node | EMITS | (symbol << 16);
-    }
-  }
-  // Padding is the beginning of the end-of-string code: up to seven ones from the root.
-  const mayEnd = new Uint8Array(left.length);
-  let node = 0;
-  for (let ones = 0; ones < 8; ones++) {
-    mayEnd[node] = 1;
-    node = right[node] as number;
-  }
-  return { steps, mayEnd };
+/** Padding is the beginning of the end-of-string code: up to seven ones from the root. */
+function paddingNodes(): Uint8Array {
+  const mayEnd = new Uint8Array(SYMBOLS - 1);
+  for (let ones = 0, node = 0; ones < 8; ones++, node = CHILDREN[2 * node + 1]) mayEnd[node] = 1;
+  return mayEnd;
 }

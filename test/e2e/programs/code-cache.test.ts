@@ -123,7 +123,7 @@ test('the code cache', async (t) => {
   });
 });
 
-test('a put over a plain connection loads neither the TLS nor the crypto module', async (t) => {
+test('a put over a plain connection does not load the TLS, crypto or perf_hooks module', async (t) => {
   const { clientUrl } = await startServer(t);
   const probe = join(temporaryFolder(t, 'modules'), 'probe.cjs');
   fs.writeFileSync(probe, `process.on('exit', () => console.error(process.moduleLoadList.join()))`);
@@ -132,5 +132,26 @@ test('a put over a plain connection loads neither the TLS nor the crypto module'
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
   assert.equal(stdout, 'OK\n');
   assert.match(stderr, /NativeModule net,/);
-  assert.doesNotMatch(stderr, /NativeModule (tls|crypto),/);
+  assert.doesNotMatch(stderr, /NativeModule (tls|crypto|perf_hooks),/);
+});
+
+test('SIGINT while etcdctl loads cancels a lock, and ends another command', async (t) => {
+  const { clientUrl } = await startServer(t);
+  const root = temporaryFolder(t, 'interrupt');
+  const probe = `const vm = require('node:vm');
+    vm.Script = class extends vm.Script {
+      runInThisContext() {
+        process.kill(process.pid, 'SIGINT');
+        return super.runInThisContext();
+      }
+    };`;
+  fs.writeFileSync(join(root, 'probe.cjs'), probe);
+  const run = (...args) =>
+    promisify(execFile)(
+      process.execPath,
+      ['--require=./probe.cjs', join(ROOT, 'bin/etcdctl'), `--endpoints=${clientUrl}`, ...args],
+      { cwd: root, env: { TMPDIR: root }, timeout: 60_000 },
+    );
+  await assert.rejects(run('lock', 'a'), { code: 1, stderr: 'Error: context canceled\n' });
+  await assert.rejects(run('watch', 'lock'), { signal: 'SIGINT' });
 });
