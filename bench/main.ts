@@ -5,6 +5,7 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const SUITES: Readonly<Record<string, string>> = {
+  record: 'every published comparison with Go etcd',
   main: 'reads and writes of one member (the default)',
   cluster: 'three members',
   faults: 'one failed process, machine, disk or link',

@@ -9,7 +9,7 @@ const CASES = [
   ['main', ['--help'], 0, /--peer VALUE/],
   ['main', ['--peer=missing', '--rows=put-1'], 2, /^cannot run --peer missing: .*\nBuild Go etcd/],
   ['sizes', ['--rows=idle,nope'], 2, /^unknown scenario "nope"; choose from cold, 256B/],
-  ['watch', ['--scenes=nope', '--record'], 2, /^--record needs --peer/],
+  ['record', ['--rounds=0'], 2, /^--rounds must be a positive integer/],
   ['nope', [], 2, /^unknown benchmark "nope"\nUsage.*micro\/mvcc/s],
   ['cluster', ['--nope'], 2, /^Unknown option '--nope'.*\nFlags/],
 ];

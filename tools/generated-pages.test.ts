@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { benchmarkPages } from '../bench/record/pages.js';
 import { ROOT } from '../test/harness/oracles.js';
 import { commandPages } from './commands-page.js';
 import { compatibilityPage } from './compatibility-page.js';
@@ -13,6 +14,7 @@ import { optionsPage } from './options-page.js';
 
 // api-page.test.ts checks API.md, which is slow to generate.
 const PAGES = {
+  ...benchmarkPages(),
   ...commandPages(),
   'docs/reference/COMPATIBILITY.md': compatibilityPage(),
   'docs/reference/DATA_DIRECTORY.md': dataDirectoryPage(),

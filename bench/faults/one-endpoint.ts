@@ -6,7 +6,7 @@ import type { MemberProcess } from '../../test/harness/member-process.js';
 import { type Outcome, steadyRequests } from '../../test/harness/protocols/steady-requests.js';
 import type { Figures, Marks } from '../load/figures-table.js';
 import { FAILED, figuresOf, GAP, type Period } from './observations.js';
-import { onStage, type Scenario, type Stage, slowDisk } from './stage.js';
+import { onStage, type Scenario, type Stage, type StageOptions, slowDisk } from './stage.js';
 
 interface Fault {
   readonly row: string;
@@ -88,6 +88,11 @@ async function measure(fault: Fault, stage: Stage): Promise<Figures[]> {
     endMs = performance.now();
   });
   return [requestFigures(outcomes, { fromMs, endMs })];
+}
+
+/** Three members, and a client of a follower. */
+export function killLeader(options: StageOptions): Promise<Figures[]> {
+  return onStage(options, (stage) => measure(FAULTS.kill, stage));
 }
 
 function scenarioOf(fault: Fault, size: number): Scenario {

@@ -23,11 +23,14 @@ export const put = (valueBytes: number): string[] => [
   `--val-size=${valueBytes}`,
 ];
 
+/** Builds the tool if it is missing. */
+export const toolPath = (): string => built('benchmark', TOOL);
+
 /** `target` has the flags that select the servers. */
 export async function runTool(target: readonly string[], workload: Workload): Promise<Figures> {
   const { command, connections, clients, total } = workload;
   const isWatch = command[0] === 'watch';
-  const { stdout } = await promisify(execFile)(built('benchmark', TOOL), [
+  const { stdout } = await promisify(execFile)(toolPath(), [
     ...command,
     ...target,
     `--conns=${connections}`,

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 
-function fail(message: string): never {
+export function fail(message: string): never {
   console.error(message);
   process.exit(2);
 }
@@ -36,11 +36,8 @@ export function parseFlags<Config extends ParseArgsConfig>(
   }
 }
 
-function checkPeer({ peer, record }: Readonly<Record<string, unknown>>): void {
-  if (typeof peer !== 'string') {
-    if (record) fail('--record needs --peer: a recorded ratio compares two servers in one run');
-    return;
-  }
+function checkPeer({ peer }: Readonly<Record<string, unknown>>): void {
+  if (typeof peer !== 'string') return;
   const { error } = spawnSync(peer, ['--version']);
   if (error === undefined) return;
   fail(

@@ -5,7 +5,7 @@
 export type Figures = Readonly<Record<string, number>>;
 
 /** By scene, then by server. */
-export type Results = Record<string, { ours?: Figures; etcd?: Figures; when?: string }>;
+export type Results = Record<string, { ours?: Figures; etcd?: Figures }>;
 
 /** The most that a figure may be: ours, or ours divided by etcd's; or the least of that ratio. */
 export interface Mark {
@@ -48,7 +48,7 @@ function verdictOn(
   return [`≥ ${least} x`, ratio === undefined ? '' : told(ratio >= least)];
 }
 
-function short(value: number | undefined): string {
+export function short(value: number | undefined): string {
   if (value === undefined) return '';
   return value.toFixed(value >= 100 || Number.isInteger(value) ? 0 : value >= 10 ? 1 : 2);
 }

@@ -1,9 +1,8 @@
-// What the benches of scenes have in common: their flags, our server and the real one in turn, the
-// table, and what `--record` writes. Nothing there fails on time.
+// What the benches of scenes have in common: their flags, our server and the real one in turn, and
+// the table. Nothing there fails on time.
 //
 //   --peer PATH     the real etcd's binary; without it only our side is measured
 //   --rows a,b      only these scenarios; --scenes is an alias
-//   --record        writes the figures of these scenes into bench/results, and the tables (page.ts)
 //   --dir FOLDER    where the data directories are made (and removed); the system's temporary one
 //   --flags FLAGS   for etcd-ts alone, such as --flags=--snapshot-count=1000
 //   --node FLAGS    for our server's Node, such as --node="--cpu-prof --cpu-prof-dir=/tmp/profiles"
@@ -12,7 +11,6 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { dataFolder, selectScenarios } from './command-line.js';
 import { type Figures, type Marks, printTable, type Results, tableOf } from './figures-table.js';
-import { record } from './page.js';
 import { type ServerKind, ServerProcess } from './server-process.js';
 import { ROOT } from '../../test/harness/oracles.js';
 
@@ -27,7 +25,6 @@ export const SCENE_OPTIONS = {
   dir: text,
   node: text,
   flags: text,
-  record: { type: 'boolean' },
 } as const;
 
 export interface SceneValues {
@@ -37,17 +34,13 @@ export interface SceneValues {
   readonly dir?: string | undefined;
   readonly node?: string | undefined;
   readonly flags?: string | undefined;
-  readonly record?: boolean | undefined;
 }
 
 /** Measures one kind of server in a folder of its own, and gives figures by row of the table. */
 export type Scene = (kind: ServerKind, folder: string) => Promise<Record<string, Figures>>;
 
 export interface SceneBench {
-  readonly script: string;
   readonly scenes: Readonly<Record<string, Scene>>;
-  /** Of the table, in their order; those of the scenes' names otherwise. */
-  readonly rows?: readonly string[];
   readonly marks: Marks;
   /** Runs of each scenario on each server, alternately. The table has their medians. */
   readonly rounds?: number;
@@ -81,7 +74,6 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
   const names = selectScenarios(values.rows ?? values.scenes, Object.keys(scenes));
   const kinds = kindsOf(values, bench.isUnprobed !== true);
   const folder = dataFolder(values.dir);
-  const results: Results = {};
   let running = '';
   process.once('exit', (status) => status !== 0 && console.error(`failed in ${running}`));
   printTable(tableOf([], {}, marks));
@@ -107,13 +99,10 @@ export async function runScenes(bench: SceneBench, values: SceneValues): Promise
         await Promise.all(group.map(measure));
       }
       printTable(tableOf(Object.keys(measured), measured, marks).slice(1));
-      Object.assign(results, measured);
     }
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-  if (values.record === true)
-    record(bench.script, bench.rows ?? Object.keys(scenes), results, marks);
 }
 
 export function mediansOf(runs: readonly Figures[]): Figures {

@@ -104,9 +104,7 @@ const capacity: Scene = async (kind) => {
 
 await runScenes(
   {
-    script: 'capacity',
     scenes: { capacity },
-    rows: [TYPICAL, LIMIT],
     marks: { '5,000 nodes: write p99, ms': { ours: 100 }, nodes: { ratioMin: 1 } },
     rounds: Number(values.rounds),
     isUnprobed: true,

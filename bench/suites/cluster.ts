@@ -11,8 +11,6 @@
 //   --restarts N    of members in turn, for `restarts`, in ten minutes at most; 100
 //   --keys N        that who comes back has missed, for `catch-up`; 1,000,000
 //   --server PATH   another launcher of our server (to compare two builds, give one as --peer)
-//   --record        writes the figures of these rows into bench/results, and the
-//                   tables (page.ts)
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +26,6 @@ import {
   tableOf,
 } from '../load/figures-table.js';
 import { HEARTBEAT_FLAGS, heartbeats } from '../load/heartbeats.js';
-import { record } from '../load/page.js';
 import { catchUp, failovers } from '../load/recovery.js';
 import { restarts } from '../load/restarts.js';
 
@@ -103,7 +100,6 @@ const { values } = parseFlags({
     kills: { ...text, default: '30' },
     restarts: { ...text, default: '100' },
     keys: { ...text, default: '1000000' },
-    record: { type: 'boolean' },
   },
 });
 const kinds: Kind[] = [{ name: 'ours', binary: values.server }];
@@ -151,4 +147,3 @@ for (const row of selectScenarios(values.rows, ROWS)) {
   await runRow(row);
   printTable(tableOf([row], results, MARKS).slice(1));
 }
-if (values.record === true) record('cluster', ROWS, results, MARKS);

@@ -11,7 +11,6 @@ import { previousRelease } from '../../test/harness/previous-release.js';
 import { type Run, runOn, type Settings } from '../control-plane/run.js';
 import { LOST_LEASE, RELIST, regressions, stepsWith } from '../control-plane/verdict.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
-import { replaceFigures } from '../load/page.js';
 
 const { values } = parseFlags({
   options: {
@@ -21,7 +20,6 @@ const { values } = parseFlags({
     peer: { type: 'string' },
     dir: { type: 'string' },
     logs: { type: 'string' },
-    record: { type: 'boolean', default: false },
   },
 });
 
@@ -89,8 +87,6 @@ const release = await run('release', join(checkout, 'bin', 'etcd'), settings);
 const go = await run('go', goEtcd, settings);
 const table = tableOf([build, release, go]);
 for (const [name, ...cells] of table) console.log(...cells.map((cell) => cell.padEnd(15)), name);
-if (values.record && !settings.hasLocalMembers)
-  replaceFigures(join('docs', 'reference', 'BENCHMARKS.md'), 'control-plane', table);
 const found = regressions(build, { release, go });
 console.log(found.map((line) => `FAILED: ${line}`).join('\n') || 'passed');
 if (found.length > 0) process.exitCode = 1;

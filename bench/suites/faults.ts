@@ -35,9 +35,7 @@ const marks = rows.flatMap(([row, marks]) =>
 );
 await runScenes(
   {
-    script: 'faults',
     scenes: Object.fromEntries(names.map((name) => [name, sceneOf(all[name])])),
-    rows: rows.map(([row]) => row),
     marks: Object.fromEntries(marks),
     isUnprobed: true,
     rounds: Number(values.rounds),

@@ -1,5 +1,5 @@
 // The requests of Kubernetes API servers, one per member: compare-and-swap updates of random
-// objects, a prefix watch with prev_kv per resource, paged lists, leased events and compaction.
+// objects, a prefix watch per resource, paged lists, leased events and compaction.
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -43,6 +43,8 @@ function objectValue(object: number, startMs: number): Buffer {
 }
 
 export class KubernetesWorkload {
+  /** Kubernetes watches with prev_kv before 1.38. */
+  hasPrevKv = true;
   private readonly clients: readonly Client[];
   /** By object; 0 while an update is in flight. */
   private readonly revisions: Float64Array;
@@ -136,7 +138,7 @@ export class KubernetesWorkload {
     for (const client of this.clients) await client.kv.get('a');
     const open = this.clients.flatMap((client) =>
       RESOURCES.map((_, resource) =>
-        client.watch({ prefix: prefixOf(resource) }, { previous: true }),
+        client.watch({ prefix: prefixOf(resource) }, { previous: this.hasPrevKv }),
       ),
     );
     const readers = open.map(async (watch) => {

@@ -6,7 +6,7 @@
 //   --seconds N   of each phase; 8
 //   --rate N      updates per second in the phase that compares latencies; 200
 //   --rounds N    3
-//   --shared-port serve HTTP on the gRPC port, as both servers do by default; recorded as a row of its own
+//   --shared-port serve HTTP on the gRPC port, as both servers do by default
 
 import { join } from 'node:path';
 import { dataFolder, parseFlags } from '../load/command-line.js';
@@ -72,9 +72,7 @@ const kubernetes: Scene = async (kind) => {
 
 await runScenes(
   {
-    script: 'kubernetes',
     scenes: { kubernetes },
-    rows: [SATURATED, STEADY, SHARED],
     marks: {
       'updates/s': { ratioMin: 1.3 },
       'write p99, ms': { ratio: 1 },

@@ -50,9 +50,7 @@ const rows = Object.keys(LOAD_ROWS);
 try {
   await runScenes(
     {
-      script: 'main',
       scenes: { ...Object.fromEntries(rows.map((row) => [row, sceneOf(row)])), grow: manyKeys },
-      rows: [...rows, 'grow', 'memory', 'restart'],
       marks: {
         'put-100x10: ops/s': { ratioMin: 2 },
         'put-100x10: CPU per request, µs': { ratio: 0.5 },

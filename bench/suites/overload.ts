@@ -25,7 +25,6 @@ const { values } = parseFlags({
 });
 await runScenes(
   {
-    script: 'overload',
     scenes: {
       overload: overload(Number(values.seconds)),
       logins: onServer([], logins),

@@ -223,7 +223,6 @@ function lifecycle(gibibytes: number): [string, Scene] {
 
 await runScenes(
   {
-    script: 'scale',
     scenes: Object.fromEntries([
       ...[ofSize(0.8), ofSize(8), manyKeys],
       ...[restartOfSize(1), restartOfSize(8), restartOfManyKeys],

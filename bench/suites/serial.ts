@@ -68,9 +68,7 @@ const { values } = parseFlags({
 });
 await runScenes(
   {
-    script: 'serial',
     scenes: Object.fromEntries(Object.entries(SCENARIOS).map(([name, it]) => [name, sceneOf(it)])),
-    rows: Object.values(SCENARIOS).map(({ row }) => row),
     isUnprobed: true,
     marks: {
       'update 8 KB, watched: serial CPU per request, µs': { ratio: 0.55 },

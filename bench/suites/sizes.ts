@@ -110,12 +110,10 @@ const { values } = parseFlags({
 });
 await runScenes(
   {
-    script: 'sizes',
     scenes: Object.fromEntries([
       ...Object.entries(SCENARIOS).map(([name, rows]) => [name, sceneOf(rows)]),
       ['idle', idle],
     ]),
-    rows: [...Object.values(SCENARIOS).flatMap(Object.keys), 'idle'],
     isUnprobed: true,
     marks: MARKS,
     rounds: Number(values.rounds),

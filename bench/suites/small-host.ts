@@ -65,7 +65,6 @@ const busyLogin = onServer([], async (server) => {
 
 await runScenes(
   {
-    script: 'small-host',
     scenes: {
       'limit-128MiB': underLimit(128),
       'limit-256MiB': underLimit(256),

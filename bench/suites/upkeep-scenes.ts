@@ -119,7 +119,7 @@ async function fill(server: ServerProcess, request: RequestShape, count: number)
 
 // ------------------------------------------------------------------------------------------ acts
 
-export const ACTS = [
+const ACTS = [
   'nothing',
   'hash',
   'snapshot',

@@ -9,7 +9,7 @@
 import { parseFlags } from '../load/command-line.js';
 import type { Marks } from '../load/figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS } from '../load/scene-bench.js';
-import { ACTS, actsOn, defragmentLarge } from './upkeep-scenes.js';
+import { actsOn, defragmentLarge } from './upkeep-scenes.js';
 
 const FLAGS = ['--quota-backend-bytes=16000000000'];
 
@@ -37,9 +37,7 @@ const acts = actsOn({ keys: Number(values.keys), unreadSeconds: Number(values.se
 const large = defragmentLarge(Number(values.mebibytes));
 await runScenes(
   {
-    script: 'upkeep',
     scenes: { acts: onServer(FLAGS, acts), 'defragment-large': onServer(FLAGS, large) },
-    rows: [...ACTS, 'defragment-large'],
     marks: MARKS,
   },
   values,

@@ -43,5 +43,5 @@ const scenes = Object.entries(SCENES).map(([name, scene]) => [
   onServer(FLAGS, async (server) => ({ [name]: await scene(server, host) })),
 ]);
 const { values } = parseFlags({ options: SCENE_OPTIONS });
-await runScenes({ script: 'watch', scenes: Object.fromEntries(scenes), marks: MARKS }, values);
+await runScenes({ scenes: Object.fromEntries(scenes), marks: MARKS }, values);
 host.close();

@@ -1,0 +1,133 @@
+// The published scenarios with one member.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Client } from '../../src/client/client.js';
+import { put, runTool } from '../load/benchmark-tool.js';
+import { ServerProcess } from '../load/server-process.js';
+import { largestMib, median, onNewMember, RATE, type Scenario, withMemory } from './scenario.js';
+
+const USERS = ['root', 'user1', 'user2', 'user3', 'user4', 'user5'];
+const ETCDCTL_RUNS = 15;
+const KEYS_PER_TXN = 125;
+/** V8 continues to compile on other threads after a start or a response. */
+const SETTLE_MS = 500;
+
+const targetOf = ({ clientPort }: ServerProcess): string[] => [
+  `--endpoints=127.0.0.1:${clientPort}`,
+];
+
+function list(order: string, fill: readonly string[]): Scenario {
+  return {
+    seconds: { setUp: 40, round: 20 },
+    async setUp({ kind, folder, scaled }) {
+      const member = new ServerProcess(kind, folder);
+      await member.timedStart();
+      const target = targetOf(member);
+      await runTool(target, { command: fill, connections: 4, clients: 100, total: scaled(80_000) });
+      const lists = { command: ['range', '', '--prefix'], connections: 2, clients: 2, total: 12 };
+      return async () => ({
+        [`List 80,000 values of 2 KiB, ${order} keys`]: await withMemory([member], async () => ({
+          [RATE]: (await runTool(target, lists))[RATE],
+        })),
+      });
+    },
+  };
+}
+
+export const SEQUENTIAL_LIST = list('sequential', put(2048));
+export const RANDOM_LIST = list('random', [
+  'put',
+  '--key-size=32',
+  '--key-space-size=1000000000',
+  '--val-size=2048',
+]);
+
+export const LOGIN: Scenario = {
+  seconds: { round: 14 },
+  setUp: onNewMember(async (member) => {
+    const options = { endpoints: member.clientUrl, timeoutMs: 60_000 };
+    const admin = new Client(options);
+    for (const name of USERS) await admin.rpc.auth.userAdd({ name, password: name });
+    await admin.rpc.auth.userGrantRole({ user: 'root', role: 'root' });
+    await admin.rpc.auth.authEnable();
+    admin.close();
+    await member.stop();
+    await member.timedStart();
+    await sleep(SETTLE_MS);
+    await using client = new Client(options);
+    const cpuMsPerLogin = async (names: readonly string[]): Promise<number> => {
+      const beforeMs = member.cpuMs();
+      for (const name of names) await client.rpc.auth.authenticate({ name, password: name });
+      await sleep(SETTLE_MS);
+      return (member.cpuMs() - beforeMs) / names.length;
+    };
+    return {
+      'First login after a start': { 'CPU, ms': await cpuMsPerLogin(USERS.slice(0, 1)) },
+      'First login of each further user': { 'CPU, ms': await cpuMsPerLogin(USERS.slice(1)) },
+    };
+  }),
+};
+
+function runTimeMs([program, ...args]: readonly string[]): number {
+  const startMs = performance.now();
+  execFileSync(program, args);
+  return performance.now() - startMs;
+}
+
+export const ETCDCTL: Scenario = {
+  seconds: { round: 10 },
+  setUp: onNewMember(async (member, { etcdctl, folder }) => {
+    const script = join(folder, 'empty.cjs');
+    writeFileSync(script, '');
+    const runs = Array.from({ length: ETCDCTL_RUNS }, () => ({
+      putMs: runTimeMs([...etcdctl, ...targetOf(member), 'put', 'key', 'value']),
+      emptyMs: runTimeMs([process.execPath, script]),
+    }));
+    const putMs = median(runs.map((run) => run.putMs));
+    const emptyMs = median(runs.map((run) => run.emptyMs));
+    return {
+      'One `etcdctl put`': {
+        'time, ms': putMs,
+        'time, in empty Node.js scripts': putMs / emptyMs,
+      },
+    };
+  }),
+};
+
+export const START: Scenario = {
+  seconds: { round: 5 },
+  setUp: onNewMember(async (member, _, startMs) => {
+    await sleep(2 * SETTLE_MS);
+    return {
+      'Start of an empty member': {
+        'time, ms': startMs,
+        'CPU, ms': member.cpuMs(),
+        'idle RSS, MiB': largestMib([member], 'VmRSS'),
+      },
+    };
+  }),
+};
+
+export const RESTART: Scenario = {
+  seconds: { setUp: 60, round: 22 },
+  async setUp({ kind, folder, scaled }) {
+    const member = new ServerProcess(kind, folder);
+    await member.timedStart();
+    const total = scaled(1_000_000 / KEYS_PER_TXN);
+    const keys = ['--key-size=32', '--key-space-size=100000000', '--val-size=256'];
+    const command = ['txn-put', `--txn-ops=${KEYS_PER_TXN}`, ...keys];
+    await runTool(targetOf(member), { command, connections: 4, clients: 16, total });
+    await member.stop();
+    return async () => {
+      const startMs = await member.timedStart();
+      await using client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
+      assert.equal(await client.kv.count({ prefix: '' }), total * KEYS_PER_TXN);
+      await member.stop();
+      return { 'Restart with 1,000,000 keys': { 'time, s': startMs / 1000 } };
+    };
+  },
+};

@@ -1,0 +1,67 @@
+// Generates the tables of BENCHMARKS.md and README.md from bench/results.json. `npm run gen` runs it.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ROOT } from '../../test/harness/oracles.js';
+import { cellsOf, linesOf, publishedResults, type Samples } from './results.js';
+
+const BEGIN = '<!-- figures: `npm run gen` writes them from bench/results.json -->';
+const END = '<!-- end of figures -->';
+
+/** The README's rows. Keep a loss among them. */
+const HEADLINES: readonly (readonly [label: string, row: string, metric: string])[] = [
+  ['Kubernetes workload on three members, updates/s', 'Kubernetes, saturated', 'updates/s'],
+  ['1,000 clients on three members, puts/s', 'Puts of 1,000 clients', 'requests/s'],
+  ['One client on three fresh members, puts/s', "One client's puts, fresh", 'requests/s'],
+  [
+    'Write pause on a surviving member after `kill -9` of the leader, ms',
+    '`kill -9` of the leader',
+    'longest gap, ms',
+  ],
+  ['Restart with 1,000,000 keys, s', 'Restart with 1,000,000 keys', 'time, s'],
+  ['Memory (RSS) of an empty member, MiB', 'Start of an empty member', 'idle RSS, MiB'],
+];
+
+/** By path. */
+export function benchmarkPages(): Record<string, string> {
+  const results = Object.values(publishedResults());
+  const samples: Samples = Object.assign({}, ...results.map((result) => result.samples));
+  const runs = [...new Set(results.map(({ run }) => `Recorded with ${run}.\n\n`))].join('');
+  const all = [
+    ['Workload', 'Metric', 'etcd-ts', 'Go etcd', 'Ratio', 'Spread'],
+    ['---', '---', '--:', '--:', '--:', '--:'],
+    ...linesOf(samples),
+  ];
+  const headlines = [
+    ['', 'etcd-ts', 'Go etcd 3.7', 'Ratio', 'Spread'],
+    ['---', '--:', '--:', '--:', '--:'],
+    ...HEADLINES.flatMap(([label, row, metric]) => {
+      const pair = samples[row]?.[metric];
+      return pair === undefined ? [] : [[label, ...cellsOf(pair)]];
+    }),
+  ];
+  return Object.fromEntries([
+    pageWith('docs/reference/BENCHMARKS.md', runs + tableOf(all)),
+    pageWith('README.md', tableOf(headlines)),
+  ]);
+}
+
+export function writeBenchmarkPages(): void {
+  for (const [path, text] of Object.entries(benchmarkPages()))
+    writeFileSync(join(ROOT, path), text);
+}
+
+function tableOf(lines: readonly (readonly string[])[]): string {
+  return lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+}
+
+function pageWith(path: string, figures: string): [path: string, text: string] {
+  const page = readFileSync(join(ROOT, path), 'utf8');
+  const from = page.indexOf(BEGIN);
+  const to = page.indexOf(END, from);
+  if (from < 0 || to < 0) throw new Error(`${path} needs the lines ${BEGIN} and ${END}`);
+  return [path, `${page.slice(0, from)}${BEGIN}\n\n${figures}\n${page.slice(to)}`];
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) writeBenchmarkPages();

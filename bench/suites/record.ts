@@ -1,0 +1,149 @@
+// `npm run bench -- record`: measures every published comparison with Go etcd, and rewrites the pages.
+// Each scenario has a process group of its own, so one that crashes or hangs costs only its own rows.
+// bench/README.md has the flags.
+
+import { execFileSync, fork } from 'node:child_process';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir, totalmem } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { findOracles, ROOT } from '../../test/harness/oracles.js';
+import { toolPath } from '../load/benchmark-tool.js';
+import { dataFolder, fail, parseFlags, selectScenarios } from '../load/command-line.js';
+import { writeBenchmarkPages } from '../record/pages.js';
+import {
+  linesOf,
+  PUBLISHED_PATH,
+  publishedResults,
+  type Results,
+  type Samples,
+} from '../record/results.js';
+import type { Job } from '../record/rounds.js';
+import type { Side } from '../record/scenario.js';
+import { SCENARIOS } from '../record/scenarios.js';
+
+const PUBLISHED_ROUNDS = 5;
+const COLUMN_WIDTHS = [46, 31, 8, 8, 6];
+
+const text = { type: 'string' } as const;
+const { values } = parseFlags({
+  options: {
+    rows: text,
+    rounds: { ...text, default: String(PUBLISHED_ROUNDS) },
+    scale: { ...text, default: '1' },
+    peer: text,
+    out: text,
+    dir: text,
+  },
+});
+const [rounds, scale] = [Number(values.rounds), Number(values.scale)];
+if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a positive integer');
+if (!(scale > 0)) fail('--scale must be a positive number');
+const names = selectScenarios(values.rows, Object.keys(SCENARIOS));
+
+/** A launcher of etcd-ts runs on this Node, whichever one is on the PATH. */
+function sideOf(etcd: string): Side {
+  const isOurs = readFileSync(etcd).subarray(0, 2).toString() === '#!';
+  const node = isOurs ? [process.execPath] : [];
+  return {
+    kind: { name: isOurs ? 'ours' : 'etcd', command: [...node, etcd], hasProbe: false },
+    etcdctl: [...node, join(dirname(etcd), 'etcdctl')],
+  };
+}
+
+function describeRun(peer: string): string {
+  const output = (program: string, ...args: string[]): string =>
+    execFileSync(program, args, { cwd: ROOT, encoding: 'utf8' }).trim();
+  const changes = output('git', 'status', '--porcelain', 'src', 'bin', 'bench/*.ts');
+  const commit = output('git', 'rev-parse', '--short', 'HEAD') + (changes ? ' (modified)' : '');
+  const version = /Version: (\S+)/.exec(output(peer, '--version'))?.[1];
+  return [
+    `commit ${commit} and ${values.peer ?? `Go etcd ${version}`} on ${new Date().toISOString().slice(0, 10)}`,
+    `Node.js ${process.versions.node}`,
+    `${availableParallelism()} cores`,
+    `${Math.round(totalmem() / 2 ** 30)} GiB of memory`,
+    `${rounds} round${rounds === 1 ? '' : 's'}${scale === 1 ? '' : ` at ${scale} of the size`}`,
+  ].join(', ');
+}
+
+function estimatedSeconds(name: string): number {
+  const { setUp = 0, round } = SCENARIOS[name].seconds;
+  return setUp + rounds * round;
+}
+
+/** Resolves with the samples, or with the reason for the failure. */
+function runScenario(job: Job): Promise<Samples | string> {
+  // Node reads these certificates at every start, which Go does not.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  const program = new URL('../record/rounds.js', import.meta.url);
+  const child = fork(program, [JSON.stringify(job)], { detached: true, env });
+  const killGroup = (): void => {
+    try {
+      process.kill(-Number(child.pid), 'SIGKILL');
+    } catch {
+      // All its processes have exited.
+    }
+  };
+  process.prependListener('exit', killGroup);
+  const limitSeconds = 60 + 3 * Math.max(1, scale) * estimatedSeconds(job.name);
+  return new Promise<Samples | string>((settle) => {
+    setTimeout(settle, 1000 * limitSeconds, `no result after ${limitSeconds} s`).unref();
+    child.once('message', (samples) => settle(samples as Samples));
+    child.once('exit', (code, signal) => settle(`its process ended with ${signal ?? code}`));
+  }).finally(() => {
+    process.off('exit', killGroup);
+    killGroup();
+  });
+}
+
+function save(): void {
+  const ordered = Object.fromEntries(Object.keys(SCENARIOS).map((name) => [name, results[name]]));
+  const json = JSON.stringify(ordered, undefined, 2);
+  const withShortArrays = json.replace(/\[\s+([^\]]*?)\s+\]/g, (_, numbers: string) => {
+    return `[${numbers.replace(/\s+/g, ' ')}]`;
+  });
+  writeFileSync(path, `${withShortArrays}\n`);
+  if (isPublished) writeBenchmarkPages();
+}
+
+function print(cells: readonly string[]): void {
+  console.log(' ', ...cells.map((cell, at) => cell.padEnd(COLUMN_WIDTHS[at] ?? 0)));
+}
+
+const oracles = findOracles() ?? fail('this benchmark needs Go');
+toolPath();
+const peer = resolve(values.peer ?? oracles.etcd);
+const sides = { ours: sideOf(join(ROOT, 'bin', 'etcd')), peer: sideOf(peer) };
+const run = describeRun(peer);
+const isPublished = !values.peer && !values.out && rounds >= PUBLISHED_ROUNDS && scale === 1;
+const trialPath = values.out ?? join(tmpdir(), `etcd-bench-${Date.now()}.json`);
+const path = isPublished ? PUBLISHED_PATH : trialPath;
+const results: Results = isPublished && values.rows !== undefined ? publishedResults() : {};
+const failed: string[] = [];
+
+const totalSeconds = names.reduce((sum, name) => sum + estimatedSeconds(name), 0);
+console.log(`Measuring ${run}.\nEstimated time: ${Math.ceil(totalSeconds / 60)} min`);
+console.log(`Results: ${path}${isPublished ? ', and the pages' : '; the pages stay as they are'}`);
+save();
+print(['Workload', 'Metric', 'Build', 'Peer', 'Ratio', 'Spread']);
+for (const name of names) {
+  console.log(`${name}: estimated ${estimatedSeconds(name)} s`);
+  const startMs = performance.now();
+  const folder = dataFolder(values.dir);
+  const outcome = await runScenario({ name, sides, folder, rounds, scale });
+  if (typeof outcome === 'string') {
+    console.log(`${name}: FAILED: ${outcome}`);
+    failed.push(name);
+    delete results[name];
+  } else {
+    for (const line of linesOf(outcome)) print(line);
+    results[name] = { run, samples: outcome };
+  }
+  save();
+  rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  console.log(`${name}: took ${Math.round((performance.now() - startMs) / 1000)} s`);
+}
+console.log(`Total time: ${(process.uptime() / 60).toFixed(1)} min`);
+if (failed.length > 0) {
+  console.log(`FAILED, and left out of the results. Repeat with --rows ${failed.join()}`);
+  process.exitCode = 1;
+}
