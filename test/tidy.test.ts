@@ -17,12 +17,8 @@ test('every file keeps the house rules', () => {
   assert.deepEqual(tidy(ROOT).complaints, []);
 });
 
-test('the text of each planted bug stands in the source, its row in the track record', () => {
-  const record = readFileSync(join(ROOT, 'test', 'TRACK_RECORD.md'), 'utf8');
-  for (const bug of BUGS) {
-    assert.ok(sourcesWith(bug).size > 0);
-    assert.ok(record.includes(bug.row ?? ''), bug.row);
-  }
+test('the text of each mutant appears in the source', () => {
+  for (const bug of BUGS) assert.ok(sourcesWith(bug).size > 0);
 });
 
 test('a file that breaks a rule is named with the rule', () => {

@@ -19,7 +19,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
   {
     name: 'a write has the rights of the moment in which it came',
     mistake: 'who was let in once need not be looked at again',
-    row: 'Members diverged with authentication enabled',
     simulation: 'keys',
     edits: [
       {
@@ -59,7 +58,6 @@ export const ACCESS_BUGS: readonly Bug[] = [
   {
     name: 'a defragmentation loses what came meanwhile',
     mistake: 'a copy of everything is complete when it is written',
-    row: 'A crash during defragmentation lost data',
     simulation: 'cluster unrest',
     edits: [
       {

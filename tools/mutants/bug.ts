@@ -14,8 +14,6 @@ export interface Bug {
   readonly name: string;
   /** How somebody comes to write it. */
   readonly mistake: string;
-  /** It was made once, here or in etcd: words of its row in test/TRACK_RECORD.md. */
-  readonly row?: string;
   readonly simulation:
     | 'keys'
     | 'leases'

@@ -33,7 +33,6 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'an event is told twice after a resume',
     mistake: 'who joins a walk through history gets the batch that was gathered for the others',
-    row: 'Duplicate watch events',
     simulation: 'keys',
     edits: [
       {
@@ -48,7 +47,6 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'an event below the start revision',
     mistake: 'nobody thinks of watchers that begin in the future',
-    row: 'A watch on a future revision received old events or progress',
     simulation: 'keys',
     edits: [
       {
@@ -63,7 +61,6 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'progress before its events',
     mistake: 'progress is the current revision, whatever still waits to be sent',
-    row: 'A progress notification overtook events',
     simulation: 'keys',
     edits: [
       {
@@ -134,7 +131,6 @@ const MEMBER_BUGS: readonly Bug[] = [
   {
     name: 'a write is acknowledged before it is durable',
     mistake: 'the next write begins before the list of those that wait for this one is taken',
-    row: 'A single member acknowledged a write before syncing its WAL',
     simulation: 'keys',
     edits: [
       {

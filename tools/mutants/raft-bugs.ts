@@ -56,7 +56,6 @@ export const RAFT_BUGS: readonly Bug[] = [
   {
     name: 'a candidate asks for votes before its own is durable',
     mistake: 'raft says that these messages may leave at once',
-    row: 'A candidate requested votes before its own vote was durable',
     simulation: 'cluster',
     edits: [
       {
@@ -272,7 +271,6 @@ export const RAFT_BUGS: readonly Bug[] = [
   {
     name: 'a new leader answers reads before its first commit',
     mistake: 'the round of heartbeats is thought to be enough',
-    row: 'A stale read after a leader change',
     simulation: 'cluster',
     edits: [
       {
@@ -286,7 +284,6 @@ export const RAFT_BUGS: readonly Bug[] = [
   {
     name: 'a proposal that was passed on comes back as a forgery',
     mistake: 'nobody else speaks in our name',
-    row: 'A proposal forwarded back to its origin by a deposed leader',
     simulation: 'cluster unrest',
     edits: [
       {

@@ -6,7 +6,6 @@ export const SESSION_BUGS: readonly Bug[] = [
   {
     name: 'sessions: a renewal takes its own cancellation for a refusal',
     mistake: 'the stream is canceled while its events still count',
-    row: 'A renewal treated the cancellation of its own stream as a refusal',
     simulation: 'sessions',
     edits: [
       {
@@ -27,7 +26,6 @@ export const SESSION_BUGS: readonly Bug[] = [
   {
     name: 'sessions: a leader with a hung disk stays leader',
     mistake: 'heartbeats are taken as proof of health, although storage writes are asynchronous',
-    row: 'A leader with a hung disk kept sending heartbeats',
     simulation: 'sessions',
     edits: [
       {
@@ -46,7 +44,6 @@ export const SESSION_BUGS: readonly Bug[] = [
   {
     name: 'sessions: contenders of one session share the lock',
     mistake: 'the cluster is trusted to order contenders that have the same key',
-    row: 'Concurrent locks on one session shared a key',
     simulation: 'sessions',
     edits: [
       {
@@ -60,7 +57,6 @@ export const SESSION_BUGS: readonly Bug[] = [
   {
     name: 'sessions: a watch stays on a member that is cut off',
     mistake: 'an open connection is taken as proof of health',
-    row: 'Watches stayed on a member that was cut off',
     simulation: 'sessions',
     edits: [
       {

@@ -52,7 +52,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'the consistent index is saved apart from its change',
     mistake: 'once at the end of a turn is cheaper than with each entry',
-    row: 'Divergent data after a crash: the consistent index was ahead of the applied data',
     simulation: 'cluster',
     edits: [
       {
@@ -119,7 +118,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a start trusts a log in the page cache',
     mistake: 'all writes are synced, so all that can be read is durable',
-    row: 'Startup treated WAL records in the page cache as durable',
     simulation: 'keys',
     edits: [
       {
@@ -133,7 +131,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a new log whose names are not durable',
     mistake: 'syncing a directory is thought to reach what lies in it',
-    row: 'A new WAL was renamed into place before its directory entries were durable',
     simulation: 'keys',
     edits: [
       {
@@ -147,7 +144,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a deletion at the revision of a compaction is never told',
     mistake: 'a key that is dead at that revision is gone',
-    row: 'A delete at the compaction revision was not delivered',
     simulation: 'keys',
     edits: [
       {
@@ -161,7 +157,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a slow reader loses events',
     mistake: 'who has no room goes on behind the revision that did not fit',
-    row: 'A slow watcher lost events',
     simulation: 'keys',
     edits: [
       {
@@ -203,7 +198,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a start trusts a database in the page cache',
     mistake: 'a meta page that can be read was synced',
-    row: 'Startup treated a backend commit in the page cache as durable',
     simulation: 'keys',
     edits: [
       {
@@ -217,7 +211,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a transaction reads what is compacted',
     mistake: 'its ranges are checked like the keys that it writes: not at all',
-    row: 'A transaction read a compacted revision and members diverged',
     simulation: 'cluster',
     edits: [
       {
@@ -231,7 +224,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a restart goes back behind a compaction',
     mistake: 'the newest revision is that of the newest record',
-    row: 'The revision decreased after a crash during compaction',
     simulation: 'keys',
     edits: [
       {
@@ -264,7 +256,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a leader that was replaced revokes leases',
     mistake: 'who led a moment ago still leads',
-    row: 'A deposed leader revoked leases that its successor had renewed',
     simulation: 'cluster leases',
     edits: [
       {
@@ -283,7 +274,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a first start that was broken off waits for ever',
     mistake: 'where there is a log, there is a configuration',
-    row: 'A crash between WAL creation and the first durable write left no configuration',
     simulation: 'keys',
     edits: [
       {
@@ -334,7 +324,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'nobody hears of a failing disk behind a snapshot',
     mistake: 'what goes wrong with a received database concerns its sender',
-    row: 'Write errors on a database installed from a snapshot were ignored',
     simulation: 'cluster',
     edits: [
       {
@@ -366,7 +355,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a removed member is back after a restart',
     mistake: 'it is noted among the removed, and stays among the members',
-    row: 'A removed member restarted from its old directory or voted',
     simulation: 'cluster unrest',
     edits: [
       {
@@ -380,7 +368,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a received database takes its place before the log knows',
     mistake: 'first the data, then the record that says so',
-    row: "A snapshot's index disagreed with its database",
     simulation: 'cluster unrest',
     edits: [
       {
@@ -461,7 +448,6 @@ export const STATE_BUGS: readonly Bug[] = [
   {
     name: 'a new member that died early is refused for ever',
     mistake: 'whom the cluster knows has lost its data',
-    row: 'A new member that crashed during its first snapshot',
     simulation: 'cluster unrest',
     edits: [
       {
