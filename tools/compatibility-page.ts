@@ -104,7 +104,7 @@ either direction, one member at a time ([SWITCH_FROM_GO.md](../start/SWITCH_FROM
 const DIFFERENCES_WORDS = `
 **With differences** counts supported items that intentionally behave differently in some cases,
 mostly where Go etcd hangs, crashes or loses data. In the tables below, these items link to their
-rows or section (→) in [DIFFERENCES.md](DIFFERENCES.md).
+numbered rows in the tests' list, or to their section (→) in [DIFFERENCES.md](DIFFERENCES.md).
 `;
 
 function topCommand({ name }: Judged): string {

@@ -1,20 +1,21 @@
-// What docs/reference/DIFFERENCES.md says about an item of etcd: where that is served, and answers otherwise
-// on purpose.
+// What test/interop/differences.yaml and docs/reference/DIFFERENCES.md say about an item of etcd:
+// where that is served, and answers otherwise on purpose.
 //
-// A row or a point of that page is about what stands in code there before its reason begins:
-// `KV.Range limit>0` in the second column of a table, `Defragment` in "- `Defragment`: the real …".
+// A row of the file or a point of the page is about what stands in code there before its reason begins:
+// `KV.Range limit>0` in the request of a row, `Defragment` in "- `Defragment`: the real …".
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessageDescription } from '../../src/wire/description.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
+import { DIFFERENCES_FILE, readDifferences } from '../differential/accepted.js';
 import { ROOT } from '../differential/root.js';
 import type { Item, Kind } from './inventory.js';
 
 export interface Difference {
   /** `D4`; points of a list have none. */
   readonly id: string | undefined;
-  /** Of its section. */
+  /** To the file of rows, or to the section of a point. */
   readonly link: string;
 }
 
@@ -26,6 +27,16 @@ interface Remark extends Difference {
 const HARNESS = ['gRPC responses', 'Faults and edge cases'];
 const HTTP = ['HTTP endpoints', 'Peer protocol'];
 const OPTIONS = ['Server options', 'Cluster bootstrap'];
+
+/** By the letter of a row's ID. */
+const ROW_SECTIONS: Readonly<Record<string, string>> = {
+  D: 'gRPC responses',
+  C: 'etcdctl',
+  U: 'etcdutl',
+  G: 'JSON gateway',
+  H: 'HTTP endpoints',
+  O: 'Server options',
+};
 
 const SECTIONS: Readonly<Record<Kind, readonly string[]>> = {
   method: HARNESS,
@@ -46,7 +57,7 @@ const METHODS = new Map(
 );
 
 export class Differences {
-  private readonly remarks = readRemarks();
+  private readonly remarks = [...readRows(), ...readPoints()];
 
   of(item: Item): readonly Difference[] {
     return this.remarks.filter(
@@ -56,7 +67,16 @@ export class Differences {
   }
 }
 
-function readRemarks(): readonly Remark[] {
+function readRows(): readonly Remark[] {
+  return readDifferences().map(({ id, request }) => ({
+    id,
+    section: ROW_SECTIONS[id.charAt(0)] ?? '',
+    link: `../../${DIFFERENCES_FILE}`,
+    subjects: id.startsWith('D') ? [request] : codeIn(request),
+  }));
+}
+
+function readPoints(): readonly Remark[] {
   const page = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
   return page.split(/^## /m).flatMap((text) => {
     const section = text.slice(0, text.indexOf('\n'));
@@ -65,14 +85,10 @@ function readRemarks(): readonly Remark[] {
       .replace(/[^\w -]/g, '')
       .replaceAll(' ', '-');
     const link = `DIFFERENCES.md#${anchor}`;
-    const rows = [...text.matchAll(/^\| ([A-Z]\d+) \| (.*?)(?<!\\) \|/gm)].map(
-      ([, id, subject = '']) => ({ id, section, link, subjects: codeIn(subject) }),
-    );
-    const points = [...text.matchAll(/^- ((?:.|\n {2})+)/gm)].map(([, words = '']) => {
+    return [...text.matchAll(/^- ((?:.|\n {2})+)/gm)].map(([, words = '']) => {
       const subject = /^(?:`[^`]*`|[^`:;.])*/.exec(words)?.[0] ?? '';
       return { id: undefined, section, link, subjects: codeIn(subject) };
     });
-    return [...rows, ...points];
   });
 }
 

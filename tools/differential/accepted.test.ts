@@ -1,14 +1,13 @@
-// The rows of docs/reference/DIFFERENCES.md: which differences they cover, and which not.
+// The rows of test/interop/differences.yaml: which differences they cover, and which not.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Accepted, type AcceptedRow, readAccepted } from './accepted.js';
+import { Accepted, type AcceptedRow, readAccepted, readDifferences } from './accepted.js';
 import type { Difference } from './compare.js';
 import type { Plain } from './literal.js';
-import { ROOT } from './root.js';
 
 const DIFFERENCE: Difference = { path: 'kvs[1].key', theirs: '"a"', ours: '"b"' };
 
@@ -64,15 +63,17 @@ test('a row that covered nothing is unmet', () => {
   );
 });
 
-test('rows are read from a page for people', (t) => {
+test('rows are read from a file, and must be complete and unique', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'accepted-'));
   t.after(() => rmSync(folder, { recursive: true }));
-  const path = join(folder, 'page.md');
-  const read = (line: string): AcceptedRow[] => {
-    writeFileSync(path, `# A page\n\n| id | request |\n|---|---|\n${line}\nMore words.\n`);
-    return readAccepted(path);
+  const path = join(folder, 'rows.yaml');
+  const read = (text: string): AcceptedRow[] => {
+    writeFileSync(path, text);
+    return readDifferences(path);
   };
-  assert.deepEqual(read('| D4 | `KV.Range limit>0` | `kvs*` | `"a\\|b"` | `-` | because |'), [
+  const start = `D4:\n  request: KV.Range limit>0\n  field: kvs*\n  theirs: '"a|b"'\n  ours: '-'\n`;
+  const whole = `${start}  reason: because\n`;
+  assert.deepEqual(read(whole), [
     row({
       id: 'D4',
       request: 'KV.Range limit>0',
@@ -82,12 +83,12 @@ test('rows are read from a page for people', (t) => {
       reason: 'because',
     }),
   ]);
-  assert.throws(() => read('| D4 | `KV.Range` | `kvs*` | because |'), /row D4 has 4 cells/);
-  assert.throws(() => read('| D4 | a | b | c | d |  |'), /no reason/);
-  assert.throws(() => read('| D4 | a | b | c | d | e |\n| D4 | a | b | c | d | e |'), /two rows/);
+  assert.throws(() => read(start), /D4 is incomplete/);
+  assert.throws(() => read(whole + whole), /keys must be unique/);
 });
 
 test('the rows of this project can be read', () => {
-  const rows = readAccepted(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'));
+  const rows = readAccepted();
+  assert.ok(rows.length > 0 && rows.every(({ field }) => field !== ''));
   console.log(`ran ${rows.length} of ${rows.length} rows`);
 });

@@ -1,12 +1,17 @@
-// The differences that we want: the rows of docs/reference/DIFFERENCES.md, read by machine.
+// The differences that we want: the rows of test/interop/differences.yaml.
 //
 // A row says for which requests, in which field, what the real server says and what ours says
 // instead, and why. A difference that no row covers fails the run, and so does a row that a full
 // run never met: either we became equal, or the row was never true.
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
 import type { Difference } from './compare.js';
 import type { Plain, PlainValue } from './literal.js';
+import { ROOT } from './root.js';
+
+export const DIFFERENCES_FILE = 'test/interop/differences.yaml';
 
 export interface AcceptedRow {
   readonly id: string;
@@ -55,26 +60,18 @@ export class Accepted {
   }
 }
 
-/** Table rows whose first cell is an id such as `D7`; all other text of the page is for people. */
-export function readAccepted(path: string): AcceptedRow[] {
-  const rows: AcceptedRow[] = [];
-  for (const line of readFileSync(path, 'utf8').split('\n')) {
-    const cells = line.split(/(?<!\\)\|/).map(cellText);
-    const [, id = '', request = '', field = '', theirs = '', ours = '', reason = ''] = cells;
-    if (!/^D\d+$/.test(id)) continue;
-    if (cells.length !== 8) throw new Error(`${path}: row ${id} has ${cells.length - 2} cells`);
-    if (rows.some((row) => row.id === id)) throw new Error(`${path}: two rows ${id}`);
-    if (reason === '') throw new Error(`${path}: row ${id} has no reason`);
-    rows.push({ id, request, field, theirs, ours, reason });
-  }
-  return rows;
+/** All rows, for every suite that compares the servers. The parser rejects a repeated ID. */
+export function readDifferences(path: string = join(ROOT, DIFFERENCES_FILE)): AcceptedRow[] {
+  const rows: Record<string, Partial<AcceptedRow>> = parse(readFileSync(path, 'utf8'));
+  return Object.entries(rows).map(([id, { request, field = '', theirs, ours, reason }]) => {
+    if (!request || !theirs || !ours || !reason) throw new Error(`${path}: ${id} is incomplete`);
+    return { id, request, field, theirs, ours, reason };
+  });
 }
 
-function cellText(cell: string): string {
-  return cell
-    .trim()
-    .replaceAll('\\|', '|')
-    .replace(/^`(.*)`$/, '$1');
+/** The rows about gRPC responses. */
+export function readAccepted(): AcceptedRow[] {
+  return readDifferences().filter(({ id }) => id.startsWith('D'));
 }
 
 /** `*` stands for anything. */
@@ -108,7 +105,7 @@ function someMessage(value: PlainValue, conditions: readonly string[]): boolean 
 /** An absent field counts as proto3's default. */
 function meets(message: Plain, condition: string): boolean {
   const [, field = '', operator = '', wanted = ''] = CONDITION.exec(condition) ?? [];
-  if (field === '') throw new Error(`docs/reference/DIFFERENCES.md: bad condition ${condition}`);
+  if (field === '') throw new Error(`${DIFFERENCES_FILE}: bad condition ${condition}`);
   const value = message[field] ?? (/^-?\d+$/.test(wanted) ? 0 : wanted === 'false' ? false : '');
   const text = String(value);
   if (operator === '=') return text === wanted;

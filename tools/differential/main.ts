@@ -6,20 +6,18 @@
 // Both servers must be fresh, have one member named alike and run with
 // `--watch-progress-notify-interval=1s`, for which some rows wait. Without --tables and --random both
 // are run: 10,000 random requests, and half as many again with authentication on. --identical
-// accepts no difference at all and asks for no row of docs/reference/DIFFERENCES.md to occur: that is how the
+// accepts no difference at all and asks for no row of test/interop/differences.yaml to occur: that is how the
 // judge itself is judged, real against real.
 // --coverage prints every method, error and field of a request that was reached.
 // Exit 0: all rows ran, nothing unaccepted differed, every accepted row was met, and what a whole
 // run must reach was reached (unreached.ts tells what need not be).
 
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Accepted, readAccepted } from './accepted.js';
+import { Accepted, DIFFERENCES_FILE, readAccepted } from './accepted.js';
 import { shortened } from './compare.js';
 import { Coverage } from './coverage.js';
 import { type Finding, Judge } from './judge.js';
 import { runRandom } from './random.js';
-import { ROOT } from './root.js';
 import { mentions, type Table } from './rows.js';
 import { runTable } from './run-rows.js';
 import { loadSchema } from './schema.js';
@@ -93,9 +91,7 @@ function readSettings(): Settings {
 /** Runs the chosen tables and random requests; returns the complaints. */
 async function run(settings: Settings): Promise<string[]> {
   const schema = loadSchema();
-  const rows = settings.identical
-    ? []
-    : readAccepted(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'));
+  const rows = settings.identical ? [] : readAccepted();
   const accepted = new Accepted(rows);
   const coverage = new Coverage(schema);
   const judge = new Judge({
@@ -115,7 +111,7 @@ async function run(settings: Settings): Promise<string[]> {
   judge.close();
   const whole = settings.tables && settings.only === undefined && settings.without === undefined;
   for (const row of whole || settings.everyRow ? accepted.unmet : []) {
-    complaints.push(`docs/reference/DIFFERENCES.md: ${row.id} never occurred: ${row.request}`);
+    complaints.push(`${DIFFERENCES_FILE}: ${row.id} never occurred: ${row.request}`);
   }
   if (whole || settings.everyRow) complaints.push(...coverage.complaints());
   printFindings(judge.findings);

@@ -1,5 +1,5 @@
 // Where the checkout is: the nearest folder above the running file that holds package.json. The
-// tool reads docs/reference/DIFFERENCES.md and its schema from there, whether run from dist or from sources.
+// tool reads test/interop/differences.yaml and its schema from there, whether run from dist or from sources.
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -9,7 +9,7 @@ export interface GatewayRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** Lines of an answer that does not end by itself. */
   readonly lines?: number;
-  /** Row of docs/reference/DIFFERENCES.md. */
+  /** Row of test/interop/differences.yaml. */
   readonly differs?: string;
 }
 

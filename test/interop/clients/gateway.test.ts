@@ -1,21 +1,20 @@
 // The JSON gateway answers as the real one does: the same requests to both, and status, headers and
-// bodies compared. Differences that we want are rows of docs/reference/DIFFERENCES.md, and each must show.
+// bodies compared. Differences that we want are rows of test/interop/differences.yaml, and each must show.
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import http from 'node:http';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { addedMemberId } from '../../../src/cluster/identity.js';
 import { clientFrame, serverFrames } from '../../doubles/websocket-client.js';
 import { GatewayClient } from '../../harness/protocols/gateway-client.js';
 import { AFTER_LOGIN, BEFORE_LOGIN, type GatewayRequest } from './gateway-requests.js';
-import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
 import { GO_ETCD, skip } from '../../harness/go-etcd.js';
 import { startServer } from '../../harness/built-server.js';
+import { readDifferences } from '../../../tools/differential/accepted.js';
 
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readDifferences().map(({ id }) => id);
 const ANSWER_TIMEOUT_MS = 30_000;
 
 interface Answer {
@@ -165,7 +164,7 @@ test('the gateway says what 3.7.3 says', { skip }, async (t) => {
       const line = `${path} ${body.slice(0, 200)}`;
       if (differs !== undefined) {
         if (theirs === ours) wrong.push(`${line}: no difference ${differs}`);
-        if (!DIFFERENCES.includes(`\n| ${differs} |`)) wrong.push(`${line}: no row ${differs}`);
+        if (!DIFFERENCES.includes(differs)) wrong.push(`${line}: no row ${differs}`);
       } else if (theirs !== ours) wrong.push(`${line}\n  theirs: ${theirs}\n  ours: ${ours}`);
     }
   };

@@ -1,5 +1,5 @@
 // Our server and the real one get the same requests and must give the same answers; the differences
-// that we want are rows of docs/reference/DIFFERENCES.md. The judge itself is judged first: two real servers
+// that we want are rows of test/interop/differences.yaml. The judge itself is judged first: two real servers
 // must show no difference at all, and a planted one must be found. The tables need no two real
 // ones: a false alarm in them would show where ours is compared.
 

@@ -1,9 +1,8 @@
 // The ports of a member answer plain HTTP as the real one's do: the same requests to both, and
-// status, headers and bodies compared. Differences that we want are rows of docs/reference/DIFFERENCES.md,
+// status, headers and bodies compared. Differences that we want are rows of test/interop/differences.yaml,
 // and each must show.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { freePort, MemberProcess, type MemberOptions } from '../../harness/member-process.js';
@@ -18,12 +17,13 @@ import {
   type PortRequest,
   underAlarm,
 } from './http-requests.js';
-import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
 import { askPlainly, type Place } from './plain-http.js';
 import { GO_ETCD, skip } from '../../harness/go-etcd.js';
 import { newMember } from '../../harness/built-server.js';
+import { readDifferences } from '../../../tools/differential/accepted.js';
 
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readDifferences().map(({ id }) => id);
 const BINARIES = [GO_ETCD, OUR_ETCD];
 
 type Places = Partial<Record<PortName, Place>>;
@@ -63,7 +63,7 @@ async function compare(places: readonly Places[], all: readonly PortRequest[]): 
     const name = [port, line, ...headers].join(' ');
     if (differs !== undefined) {
       if (theirs === ours) wrong.push(`${name}: no difference ${differs}`);
-      if (!DIFFERENCES.includes(`\n| ${differs} |`)) wrong.push(`${name}: no row ${differs}`);
+      if (!DIFFERENCES.includes(differs)) wrong.push(`${name}: no row ${differs}`);
     } else if (theirs !== ours) wrong.push(`${name}\ntheirs: ${theirs}\nours: ${ours}`);
   }
   console.log(`plain HTTP: ran ${count} of ${all.length} requests, ${wrong.length} differences`);

@@ -12,7 +12,7 @@ export interface PortRequest {
   readonly body?: string;
   /** It is not compared: numbers and blanks in it are every server's own. */
   readonly ownBody?: boolean;
-  /** Row of docs/reference/DIFFERENCES.md. */
+  /** Row of test/interop/differences.yaml. */
   readonly differs?: string;
 }
 

@@ -166,7 +166,7 @@ const execute = promisify(execFile);
 async function run(program: string, args: readonly string[]): Promise<string> {
   const outcome = await execute(program, [...args]).catch((error) => error);
   const lines = `${outcome.stdout}${outcome.stderr}`.split('\n');
-  // Go's etcdctl logs why it cannot connect, and ours prints a hint (C11 in DIFFERENCES.md).
+  // Go's etcdctl logs why it cannot connect, and ours prints a hint (C11 in differences.yaml).
   const shown = lines.filter((line) => !/^(\{|Hint: )/.test(line));
   return `${outcome.code ?? 0} ${shown.join('\n')}`
     .replace(/127\.0\.0\.1:\d+/g, '<address>')

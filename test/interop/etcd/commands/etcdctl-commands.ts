@@ -10,7 +10,7 @@ export interface Command {
   /** Run with the same binary while it goes on. */
   readonly then?: readonly Command[];
   readonly signal?: NodeJS.Signals;
-  /** Row of docs/reference/DIFFERENCES.md that says why our etcdctl answers differently. */
+  /** Row of test/interop/differences.yaml that says why our etcdctl answers differently. */
   readonly differs?: string;
   /** The same, for our server. */
   readonly differsOnOurs?: string;

@@ -4,23 +4,22 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { variableOf } from '../../../../src/cli/etcd/environment.js';
 import type { OptionRow, OptionType } from '../../../../src/config/option-row.js';
 import { OPTIONS } from '../../../../src/config/options.js';
 import { certificateComplaint, tell } from '../../../doubles/told-server.js';
-import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../../harness/oracles.js';
+import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
 import { type Answer, STARTS, surroundings, type Telling, tellProgram } from '../told-etcd.js';
 import { SCALING_OPTIONS } from '../../../../src/config/options-scaling.js';
 import { BACKUP_OPTIONS } from '../../../../src/config/options-backup.js';
 import { LOGIN_OPTIONS } from '../../../../src/config/options-logins.js';
+import { readDifferences } from '../../../../tools/differential/accepted.js';
 
 const oracles = findOracles();
 const REAL_ETCD = oracles?.etcd ?? '';
 const options = { skip: skipWithout(oracles) };
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readDifferences().map(({ id }) => id);
 /** Most of the time they wait for disks and for each other. */
 const PROGRAMS_AT_ONCE = 8;
 
@@ -103,7 +102,7 @@ async function decisionOf({ args, env, yaml }: Telling): Promise<Answer> {
   return complaint === undefined ? STARTS : { code: 1, words: complaint };
 }
 
-/** The row of docs/reference/DIFFERENCES.md that covers the difference. */
+/** The row of test/interop/differences.yaml that covers the difference. */
 function explanationOf({ option, yaml }: Row, ours: Answer, theirs: Answer): string | undefined {
   const isRefused = ours.words === `--${option.name} has no effect in this version; remove it`;
   if (isRefused && option.isUnsupported) return 'O1';
@@ -170,10 +169,7 @@ test('mistakes are told as the real etcd tells them', options, async () => {
   assert.equal(wrong.length, 0, wrong.join('\n'));
   for (const id of ['O1', 'O2', 'O3', 'O4', 'O5', 'O6']) {
     assert.ok(explained.has(id), `${id} does not occur any more`);
-    assert.ok(
-      DIFFERENCES.includes(`\n| ${id} |`),
-      `docs/reference/DIFFERENCES.md has no row ${id}`,
-    );
+    assert.ok(DIFFERENCES.includes(id), `test/interop/differences.yaml has no row ${id}`);
   }
   const counts = [...explained].sort().map(([id, count]) => `${id}: ${count}`);
   console.log(`options: ran ${rows.length} of ${rows.length}; differences ${counts.join(', ')}`);

@@ -1,10 +1,10 @@
 // Our etcdctl prints what the real one prints: the same command lines, each binary on a server of
 // its own that has seen the same commands, first two real servers, then two of ours. Output, errors
-// and exit codes are compared; docs/reference/DIFFERENCES.md has the exceptions.
+// and exit codes are compared; test/interop/differences.yaml has the exceptions.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
@@ -20,8 +20,9 @@ import { temporaryFolder } from '../../../harness/folders.js';
 import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
 import { GO_ETCD, GO_ETCDCTL, GO_ETCDUTL, skip } from '../../../harness/go-etcd.js';
 import { newMember } from '../../../harness/built-server.js';
+import { readDifferences } from '../../../../tools/differential/accepted.js';
 
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readDifferences().map(({ id }) => id);
 const OUR_ETCDCTL = join(ROOT, 'bin', 'etcdctl');
 
 interface Endpoints {
@@ -78,8 +79,8 @@ async function complaintsOf(command: Command, endpoints: Endpoints): Promise<str
   const { differs } = command;
   if (differs === undefined) return differences;
   if (differences.length === 0) return [`${line}: no difference ${differs}`];
-  const isExplained = DIFFERENCES.includes(`\n| ${differs} |`);
-  return isExplained ? [] : [`${line}: docs/reference/DIFFERENCES.md has no row ${differs}`];
+  const isExplained = DIFFERENCES.includes(differs);
+  return isExplained ? [] : [`${line}: test/interop/differences.yaml has no row ${differs}`];
 }
 
 function differencesOf(line: string, expected: Printed, got: Printed): string[] {

@@ -1,5 +1,5 @@
 // Our etcdutl does to files what the real one does, and says the same: the same command lines, each
-// binary on copies of the same files. docs/reference/DIFFERENCES.md has the exceptions.
+// binary on copies of the same files. test/interop/differences.yaml has the exceptions.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -14,8 +14,9 @@ import { temporaryFolder } from '../../../harness/folders.js';
 import { ROOT } from '../../../harness/oracles.js';
 import { GO_ETCD, GO_ETCDUTL, skip } from '../../../harness/go-etcd.js';
 import { startServer } from '../../../harness/built-server.js';
+import { readDifferences } from '../../../../tools/differential/accepted.js';
 
-const DIFFERENCES = readFileSync(join(ROOT, 'docs', 'reference', 'DIFFERENCES.md'), 'utf8');
+const DIFFERENCES = readDifferences().map(({ id }) => id);
 const BINARIES = { theirs: GO_ETCDUTL, ours: join(ROOT, 'bin', 'etcdutl') };
 
 test('our etcdutl prints what the real one prints', { skip }, async (t) => {
@@ -56,8 +57,8 @@ async function complaintsOf(folder: string, command: Command): Promise<string[]>
   const { differs } = command;
   if (differs === undefined) return differences;
   if (differences.length === 0) return [`${line}: no difference ${differs}`];
-  const isExplained = DIFFERENCES.includes(`\n| ${differs} |`);
-  return isExplained ? [] : [`${line}: docs/reference/DIFFERENCES.md has no row ${differs}`];
+  const isExplained = DIFFERENCES.includes(differs);
+  return isExplained ? [] : [`${line}: test/interop/differences.yaml has no row ${differs}`];
 }
 
 /** What etcdutl-commands.ts names: by the real server, with some of everything in it. */
