@@ -111,6 +111,7 @@ test('a record is returned only for its revision, and the cache stays within its
       assert.ok(metrics.valueCacheBytes.value <= Math.max(0, bytesMax));
     }
     assert.equal(metrics.valueCacheHits.value > 0, bytesMax > 0);
+    assert.equal(metrics.valueCacheMisses.value > 0, bytesMax > 0);
     cache.close();
     assert.equal(metrics.valueCacheBytes.value, 0);
   }

@@ -83,8 +83,8 @@ export class ValueCache {
   /** Offers the newest record of a key, which `get` did not have. Returns the copy, if it makes one. */
   offer(id: KeyId, found: Found, record: Uint8Array): Uint8Array | undefined {
     const entryBytes = HEADER_BYTES + record.length;
-    this.metrics.valueCacheMisses.value++;
     if (entryBytes > this.bytesMax) return undefined;
+    this.metrics.valueCacheMisses.value++;
     if (this.places.get(id) === 0) {
       this.places.set(id, SEEN);
       return undefined;
