@@ -110,8 +110,12 @@ function factsOf(world: World, { hosts: names }: Violation): string[] {
   const { earlierVoters } = world.origin;
   const oldRunning = earlierVoters.filter((host) => host.isRunning && !world.isCurrent(host));
   const origins = hosts.map(({ directory }) => directory.origin);
+  const isUnlisted = hosts.some(
+    (host) => host.directory.origin?.kind === 'empty' && !world.memberOf(host),
+  );
   return [
     ...world.facts,
+    ...(isUnlisted ? ['a removed member started without data'] : []),
     ...hosts.map(({ release }) => `a member of release ${release}`),
     ...(hosts.some(({ release }) => release === 'current') ? [] : ['only other releases']),
     ...origins.map((origin) => `a member whose origin is ${origin?.kind}`),

@@ -44,7 +44,7 @@ maxLearners: 64
 quotaMiB: 2048
 # History to keep, such as 1h. Empty leaves compaction to the application.
 autoCompactionRetention: ''
-# Discards the oldest history as the database nears its quota, so that history never stops writes.
+# Discards the oldest history when a write finds the quota full, so that history never stops writes.
 autoReclaim: false
 # 0 disables automatic defragmentation.
 autoDefragRatio: 0.5

@@ -19,6 +19,13 @@ export const EXCEPTIONS: readonly Signature[] = [
       'The manual forbids a restore or --force-new-cluster while a majority runs or may start again. The two groups need not ever contact each other.',
   },
   {
+    name: 'the removed first member of a grown cluster bootstraps again',
+    violation: /^rule 1, split/,
+    facts: [/^grown$/, /^a removed member started without data$/],
+    reason:
+      'The manual forbids it. Its flags name no peer and no peer dials a removed member, so nothing tells it from a new cluster.',
+  },
+  {
     name: 'another release restarts with --force-new-cluster',
     violation: /^rule (1, split|2, lost|3, stuck)/,
     facts: [/^release (go|0\.4\.0) restarted with --force-new-cluster$/],

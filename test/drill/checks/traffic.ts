@@ -83,7 +83,13 @@ export async function observe(world: World): Promise<void> {
   const reads = running.map((host, at) => read(world, host, { marker: markers[at] }));
   const all = await Promise.all(reads);
   const seen = running.flatMap((host, at) => (all[at] ? [{ host, view: all[at] }] : []));
-  enforce(checkAgreement(seen.map(({ view }) => view)));
+  const disagreement = checkAgreement(seen.map(({ view }) => view));
+  if (disagreement !== undefined) {
+    // The facts of the violation need the present membership of the real cluster.
+    world.serving = world.serving.filter((host) => world.isCurrent(host));
+    await listMembers(world);
+  }
+  enforce(disagreement);
   const ours = seen.flatMap(({ host, view }) => (world.isCurrent(host) && view.marker) || []);
   for (const { host, view } of seen) {
     const isOurs = world.isCurrent(host) || ours.some((marker) => view.data.has(marker));
