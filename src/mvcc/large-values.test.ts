@@ -45,7 +45,6 @@ test('a repeated list neither reads nor copies the values again', () => {
   for (let i = 0; i < 700; i++) world.put(`k${i}`, 'v'.repeat(5000));
   world.commit();
   const records = () => world.range('k', 'l').kvs.filter((chunk) => chunk.length > 5000);
-  records();
   const buffers = new Set(records().map(({ buffer }) => buffer));
   assert.equal(records().filter(({ buffer }) => buffers.has(buffer)).length, 700);
 });

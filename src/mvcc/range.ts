@@ -166,11 +166,12 @@ function writeStored(
   isUncachedList: boolean,
   writer: FieldsWriter,
 ): void {
+  const { values, index, backend } = source;
   const isLarge = isLargeRecord(record);
-  const isOffered = isNewest && (isLarge || isUncachedList);
-  const copy = isOffered ? source.values.offer(id, source.index, record) : undefined;
-  const isShared = isLarge && (copy !== undefined || source.backend.isShareable(record));
-  writeRecord(source, copy ?? record, isShared ? 'referenced' : 'copied', writer);
+  const isShared = isLarge && backend.isShareable(record);
+  if (isNewest && isShared) values.offerLarge(id, index, record);
+  else if (isNewest && !isLarge && isUncachedList) values.offerSmall(id, index, record);
+  writeRecord(source, record, isShared ? 'referenced' : 'copied', writer);
 }
 
 function writeRecord(

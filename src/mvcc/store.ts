@@ -115,7 +115,7 @@ export class Store {
       fields: new KeyValueFields(),
       records: new Arena(),
       answers: new Arena(),
-      values: new ValueCache(options.valueCacheBytes ?? 0, options.metrics),
+      values: new ValueCache(options.valueCacheBytes ?? 0, options.metrics, options.backend),
       isUnverified: false,
       onMismatch: (detail) => this.reportMismatch(detail),
     };

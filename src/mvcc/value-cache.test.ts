@@ -8,7 +8,7 @@ import { SEED } from '../../test/harness/run-settings.js';
 import { Registry } from '../base/metrics.js';
 import { createPrng } from '../host/prng.js';
 import { storeMetrics } from './metrics.js';
-import { ValueCache } from './value-cache.js';
+import { isLargeRecord, ValueCache } from './value-cache.js';
 
 /** Its page cache has 256 KiB. The keys are written in scattered order. */
 function worldOf(count, sizeBytes) {
@@ -21,10 +21,19 @@ function worldOf(count, sizeBytes) {
 
 function cacheOf(bytesMax) {
   const metrics = storeMetrics(new Registry());
-  return { cache: new ValueCache(bytesMax, metrics), metrics };
+  return { cache: new ValueCache(bytesMax, metrics, { keepPage: () => undefined }), metrics };
 }
 
 const at = (foundMain, foundSub = 0) => ({ foundMain, foundSub });
+
+/** Reads as a range does, and returns the record if that was a hit. */
+function read(cache, id, record, found = at(id)) {
+  const cached = cache.get(id, found);
+  if (cached !== undefined) return cached;
+  if (isLargeRecord(record)) cache.offerLarge(id, found, new Uint8Array(record));
+  else cache.offerSmall(id, found, record);
+  return undefined;
+}
 
 for (const [count, sizeBytes] of [
   [3000, 200],
@@ -35,7 +44,7 @@ for (const [count, sizeBytes] of [
     const world = worldOf(count, sizeBytes);
     const { valueCacheBytes, valueCacheHits, valueCacheMisses } = world.metrics;
     const first = world.texts('k', 'l');
-    assert.equal(valueCacheBytes.value, 0);
+    assert.equal(valueCacheBytes.value > 0, sizeBytes > 4096);
     for (let i = 0; i < 5; i++) world.texts('k', 'l');
     const counts = () => [world.backend.pageMisses(), valueCacheMisses.value];
     const [before, hits] = [counts(), valueCacheHits.value];
@@ -45,6 +54,18 @@ for (const [count, sizeBytes] of [
     assert.ok(valueCacheBytes.value > 0.9 * count * sizeBytes);
   });
 }
+
+test('two large values of one page share it in the cache, however far apart their keys are', () => {
+  const world = new MvccWorld(boltBackends());
+  for (let i = 0; i < 700; i++) world.put(`k${i % 2}-${i}`, 'v'.repeat(8192));
+  world.commit();
+  world.texts('k', 'l');
+  assert.ok(world.metrics.valueCacheBytes.value <= world.backend.sizeInUseBytes());
+  world.store.close();
+  const misses = world.backend.pageMisses();
+  world.backend.getRevision(2, 0);
+  assert.ok(world.backend.pageMisses() > misses);
+});
 
 test('small values that the page cache holds are not copied', () => {
   const world = worldOf(200, 200);
@@ -72,7 +93,7 @@ test('a list that is twice as large as the cache still hits', () => {
     const record = new Uint8Array(sizeBytes);
     for (let round = 0; round < 10; round++) {
       metrics.valueCacheHits.value = 0;
-      for (let id = 1; id <= 1000; id++) cache.get(id, at(id)) ?? cache.offer(id, at(id), record);
+      for (let id = 1; id <= 1000; id++) read(cache, id, record);
     }
     assert.ok(metrics.valueCacheHits.value > 350, `${metrics.valueCacheHits.value} hits`);
   }
@@ -83,7 +104,7 @@ test('a full cache comes to hold a new working set', () => {
   const record = new Uint8Array(1000);
   const list = (first, count) => {
     const ids = Array.from({ length: count }, (_, i) => first + i);
-    return ids.filter((id) => cache.get(id, at(id)) ?? void cache.offer(id, at(id), record)).length;
+    return ids.filter((id) => read(cache, id, record)).length;
   };
   for (let round = 0; round < 3; round++) list(1, 2000);
   for (let round = 0; round < 100; round++) list(5000, 200);
@@ -105,7 +126,8 @@ test('a record is returned only for its revision, and the cache stays within its
       const { found, record } = model.get(id);
       assert.equal(cache.get(id, at(found.foundMain + 1, id)), undefined);
       assert.equal(cache.get(id, at(found.foundMain, id + 1)), undefined);
-      const copy = cache.get(id, found) ?? cache.offer(id, found, record);
+      read(cache, id, record, found);
+      const copy = cache.get(id, found);
       assert.equal(cache.has(id), copy !== undefined);
       assert.ok(record.equals(copy ?? record));
       assert.ok(metrics.valueCacheBytes.value <= Math.max(0, bytesMax));
@@ -117,10 +139,10 @@ test('a record is returned only for its revision, and the cache stays within its
   }
 });
 
-/** Reads each key twice, and returns whether all are cached then. An entry has 16 bytes more. */
+/** Reads each key twice, and returns whether the second read cached it. A record takes 16 bytes more. */
 function admit(cache, ids, sizeBytes) {
-  const offer = (id) => cache.offer(id, at(id), new Uint8Array(sizeBytes));
-  return ids.every((id) => offer(id) === undefined && offer(id) !== undefined);
+  const offer = (id) => read(cache, id, new Uint8Array(sizeBytes)) ?? cache.has(id);
+  return ids.every((id) => !offer(id) && offer(id));
 }
 
 test('small records share a block, until half of it is outdated', () => {
@@ -138,23 +160,34 @@ test('small records share a block, until half of it is outdated', () => {
   assert.equal(admit(cache, [6], 234), false);
 });
 
-test('only a record that a response references gets a block of its own', () => {
-  const { cache, metrics } = cacheOf(4_000_000);
-  assert.ok(admit(cache, [1], 4097));
-  assert.equal(metrics.valueCacheBytes.value, 4113);
-  assert.ok(admit(cache, [2], 4096));
-  assert.equal(metrics.valueCacheBytes.value, 4113 + 262_144);
+test('a small record must fit in a block, which is an eighth of a small cache', () => {
+  assert.deepEqual(
+    [984, 985].map((size) => admit(cacheOf(8000).cache, [1], size)),
+    [true, false],
+  );
+  assert.ok(admit(cacheOf(4_000_000).cache, [1], 4096));
+});
+
+test('large records are not copied, and their page counts once until both are dropped', () => {
+  const { cache, metrics } = cacheOf(12_288);
+  const page = new Uint8Array(12_288);
+  const records = [page.subarray(0, 5000), page.subarray(5000, 10_000)];
+  for (const id of [0, 1]) cache.offerLarge(id, at(id), records[id]);
+  assert.equal(metrics.valueCacheMisses.value, 2);
+  for (const id of [0, 1]) {
+    assert.equal(cache.get(id, at(id)), records[id]);
+    assert.equal(metrics.valueCacheBytes.value, 12_288);
+    cache.drop(id);
+  }
+  assert.equal(metrics.valueCacheBytes.value, 0);
+  cache.offerLarge(0, at(0), records[0]);
+  assert.equal(metrics.valueCacheBytes.value, 12_288);
 });
 
 test('a full cache admits every 16th record, in place of the oldest', () => {
-  assert.ok(admit(cacheOf(5016).cache, [1], 5000));
-  const { cache } = cacheOf(2 * 5016);
-  assert.ok(admit(cache, [1, 2], 5000));
-  const ids = Array.from({ length: 32 }, (_, i) => 3 + i);
-  assert.deepEqual(
-    ids.slice(0, 31).filter((id) => admit(cache, [id], 5000)),
-    [18],
-  );
-  assert.deepEqual([cache.has(1), cache.has(2)], [false, true]);
-  assert.ok(admit(cache, [34], 5000));
+  const { cache } = cacheOf(10_000);
+  const isAdmitted = (id) => read(cache, id, new Uint8Array(5000)) ?? cache.has(id);
+  const ids = Array.from({ length: 33 }, (_, i) => 1 + i);
+  assert.deepEqual(ids.filter(isAdmitted), [1, 2, 18]);
+  assert.deepEqual([cache.has(1), cache.has(2), isAdmitted(34)], [false, true, true]);
 });

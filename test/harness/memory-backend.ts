@@ -96,6 +96,10 @@ class MemoryBackend implements Backend {
     keys.splice(lowerBound(keys, key), 1);
   }
 
+  keepPage(): void {
+    // No value is shareable.
+  }
+
   isShareable(): boolean {
     return false;
   }

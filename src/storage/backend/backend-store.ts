@@ -187,6 +187,10 @@ export class Store implements Backend {
     }
   }
 
+  keepPage(buffer: ArrayBufferLike, isKept: boolean): void {
+    this.files.database.cache.keepPage(buffer, isKept);
+  }
+
   isShareable(value: Uint8Array): boolean {
     return this.files.database.cache.isShareable(value);
   }

@@ -150,6 +150,8 @@ export interface Backend {
   ): Uint8Array | undefined;
   /** Whether the caller may keep the view that `getRevision` has just returned: its bytes never change. */
   isShareable(value: Uint8Array): boolean;
+  /** Whether the caller keeps the buffer of such a view. Meanwhile, its page is not read again. */
+  keepPage(buffer: ArrayBufferLike, isKept: boolean): void;
   /** Ascending over revisions [from, end), both as (main, sub); false from visit stops. */
   scanRevisions(
     from: { readonly main: number; readonly sub: number },

@@ -154,6 +154,11 @@ export class PageCache {
     return value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
   }
 
+  /** See `Backend.keepPage`. */
+  keepPage(buffer: ArrayBufferLike, isKept: boolean): void {
+    this.bigPages.keep(buffer, isKept);
+  }
+
   isHere(page: number): boolean {
     return this.table[page] !== 0 || this.bigPages.get(page) !== undefined;
   }
