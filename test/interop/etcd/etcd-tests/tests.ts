@@ -45,6 +45,11 @@ export const EXCEPTIONS: readonly Exception[] = [
     why: 'it expects a learner to be rejected while one of three voters is down; see DIFFERENCES.md',
   },
   {
+    name: 'TestBreakConsistentIndexNewerThanSnapshot',
+    program: 'server',
+    why: 'it expects a member to refuse its own older database, although the WAL has every later entry; see DIFFERENCES.md',
+  },
+  {
     name: 'TestEtcdHealthyWithTinySnapshotCatchupEntries',
     program: 'ctl',
     why: 'it starts etcdctl a thousand times in 30 seconds, and Node takes longer to start',
