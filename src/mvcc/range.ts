@@ -167,11 +167,14 @@ function writeStored(
   writer: FieldsWriter,
 ): void {
   const { values, index, backend } = source;
-  const isLarge = isLargeRecord(record);
-  const isShared = isLarge && backend.isShareable(record);
-  if (isNewest && isShared) values.offerLarge(id, index, record);
-  else if (isNewest && !isLarge && isUncachedList) values.offerSmall(id, index, record);
-  writeRecord(source, record, isShared ? 'referenced' : 'copied', writer);
+  if (!isLargeRecord(record)) {
+    if (isNewest && isUncachedList) values.offerSmall(id, index, record);
+    writeRecord(source, record, 'copied', writer);
+    return;
+  }
+  const kept = backend.isShareable(record) ? record : new Uint8Array(record);
+  if (isNewest) values.offerLarge(id, index, kept);
+  writeRecord(source, kept, 'referenced', writer);
 }
 
 function writeRecord(

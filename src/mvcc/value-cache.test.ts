@@ -67,6 +67,17 @@ test('two large values of one page share it in the cache, however far apart thei
   assert.ok(world.backend.pageMisses() > misses);
 });
 
+test('a large value that is a small part of its page is cached as a copy', () => {
+  const world = new MvccWorld(boltBackends());
+  for (let i = 0; i < 20; i++) {
+    world.put(`big${i}`, 'v'.repeat(36_000));
+    world.put(`k${i}`, ''.padEnd(4200, `${i} `));
+  }
+  world.commit();
+  assert.deepEqual(world.texts('k', 'l'), world.texts('k', 'l'));
+  assert.ok(world.metrics.valueCacheHits.value >= 20);
+});
+
 test('small values that the page cache holds are not copied', () => {
   const world = worldOf(200, 200);
   for (let i = 0; i < 4; i++) world.texts('k', 'l');

@@ -6,7 +6,7 @@
 // - Only the newest record of a key is cached. A write of the key drops it.
 // - Small records are copied into shared blocks, at their second read. A block is dropped when half of it
 //   is outdated, so the cache never takes much more than twice the live data.
-// - A large record is kept at its first read, without a copy, and the cache counts its whole page.
+// - A large record is kept at its first read. Usually it is a view, and the cache counts its whole page.
 // - A full cache admits few records, and evicts its oldest entries for them. If it admitted all, a
 //   repeated list that is larger than the cache would never hit.
 

@@ -39,7 +39,7 @@ export class OverflowPages {
   /** See `Backend.keepPage`. */
   keep(buffer: ArrayBufferLike, isKept: boolean): void {
     const id = readU64(new DataView(buffer), 0);
-    // A commit may have reused the number.
+    // A commit may have reused the number, or the buffer may be the copy of a value.
     if (this.byId.get(id)?.bytes.buffer !== buffer) return;
     if (!isKept) this.delete(id);
     else if (this.recent.delete(id)) this.recentBytes -= buffer.byteLength;
