@@ -154,10 +154,11 @@ for (const stop of ['SIGTERM', 'SIGINT', 'Ctrl-C']) {
       `npm --prefix '${ROOT}' run cluster -- --ports=${await freePort()}`,
       options,
     );
-    await cluster.until(/Try: /);
+    await cluster.until(/Try +bin/);
     if (options.terminal) cluster.pressCtrlC();
     else cluster.signal(stop);
     await cluster.closed;
-    assert.match(cluster.output(), /"closed etcd server"/);
+    const log = readFileSync(join(options.cwd, 'cluster.etcd', 'm1.log'), 'utf8');
+    assert.match(log, /"closed etcd server"/);
   });
 }

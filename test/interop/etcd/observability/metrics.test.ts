@@ -102,6 +102,8 @@ test('metrics are those of 3.7.3', { skip }, async (t) => {
     assert.ok(own.delete('etcd_server_listener'));
     const scrub = ['bytes_total', 'interval_seconds', 'last_success_timestamp_seconds'];
     for (const name of scrub) assert.ok(own.delete(`etcd_disk_scrub_${name}`));
+    for (const name of ['size_in_bytes', 'hits_total', 'misses_total'])
+      assert.ok(own.delete(`etcd_mvcc_value_cache_${name}`));
     assert.ok(own.delete('etcd_disk_repairs'));
     assert.ok(own.delete('etcd_server_release'));
     assert.ok(own.delete('etcd_server_wal_lag_entries'));
