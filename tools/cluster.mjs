@@ -29,9 +29,14 @@ const LAST_LINES = 3;
 let leader;
 function setLeader(member) {
   leader = member;
-  if (member === undefined) return rmSync(leaderFile, { force: true });
-  writeFileSync(leaderFile, `${member.process.pid}\n`);
-  if (waiting <= 0) console.log(`${member.name} | is the leader`);
+  try {
+    if (member === undefined) rmSync(leaderFile, { force: true });
+    else writeFileSync(leaderFile, `${member.process.pid}\n`);
+  } catch (error) {
+    // An exit would leave the detached members running.
+    console.log(`cannot update leader.pid: ${error.message}`);
+  }
+  if (member !== undefined && waiting <= 0) console.log(`${member.name} | is the leader`);
 }
 
 let waiting = members.length;
@@ -67,6 +72,7 @@ function start(member) {
   const options = { cwd, stdio: ['ignore', 'pipe', 'pipe'], detached: true, windowsHide: true };
   member.process = spawn(process.execPath, program, options);
   const log = createWriteStream(join(folder, `${name}.log`), { flags: 'a' });
+  log.on('error', (error) => console.log(`${name} | cannot write its log: ${error.message}`));
   let lastLines = [];
   for (const output of [member.process.stdout, member.process.stderr]) {
     createInterface({ input: output }).on('line', (line) => {
