@@ -42,6 +42,8 @@ const SortTarget = { key: 0, version: 1, create: 2, mod: 3, value: 4 } as const;
 export const TAG_KVS = 0x12;
 export const TAG_PREV_KVS = 0x1a;
 
+/** A view keeps its whole page alive, so a value is shared only if it is a good part of it. */
+const SHARED_PAGE_FACTOR_MAX = 5;
 /** Comparing values costs this many times as much as comparing numbers. */
 const VALUE_SORT_UNITS = 16;
 /** The order of a walk: nothing is sorted. */
@@ -156,7 +158,7 @@ function writeCached(source: RecordSource, record: Uint8Array, writer: FieldsWri
 
 /**
  * Writes the record that `readRecord` has just returned, and offers it to the value cache. A small
- * record is worth a copy only in a list that the page cache does not hold.
+ * record is worth a copy only if the page cache does not hold its page or its list.
  */
 function writeStored(
   source: RecordSource,
@@ -167,12 +169,15 @@ function writeStored(
   writer: FieldsWriter,
 ): void {
   const { values, index, backend } = source;
+  const hasOverflow = backend.isInOverflowPage(record);
   if (!isLargeRecord(record)) {
-    if (isNewest && isUncachedList) values.offerSmall(id, index, record);
+    if (isNewest && (isUncachedList || hasOverflow)) values.offerSmall(id, index, record);
     writeRecord(source, record, 'copied', writer);
     return;
   }
-  const kept = backend.isShareable(record) ? record : new Uint8Array(record);
+  const isShared =
+    hasOverflow && record.length * SHARED_PAGE_FACTOR_MAX >= record.buffer.byteLength;
+  const kept = isShared ? record : new Uint8Array(record);
   if (isNewest) values.offerLarge(id, index, kept);
   writeRecord(source, kept, 'referenced', writer);
 }

@@ -76,6 +76,7 @@ test('a large value that is a small part of its page is cached as a copy', () =>
   world.commit();
   assert.deepEqual(world.texts('k', 'l'), world.texts('k', 'l'));
   assert.ok(world.metrics.valueCacheHits.value >= 20);
+  assert.ok(world.metrics.valueCacheBytes.value < 20 * 2 * 4200);
 });
 
 test('small values that the page cache holds are not copied', () => {
@@ -201,4 +202,22 @@ test('a full cache admits every 16th record, in place of the oldest', () => {
   const ids = Array.from({ length: 33 }, (_, i) => 1 + i);
   assert.deepEqual(ids.filter(isAdmitted), [1, 2, 18]);
   assert.deepEqual([cache.has(1), cache.has(2), isAdmitted(34)], [false, true, true]);
+});
+
+test('single gets cache a small value only if its page has overflow, which the page cache does not hold', () => {
+  for (const [neighbourBytes, hits] of [
+    [36_000, 20],
+    [100, 0],
+  ]) {
+    const world = new MvccWorld(boltBackends());
+    for (let i = 0; i < 20; i++) {
+      world.put(`neighbour${i}`, 'v'.repeat(neighbourBytes));
+      world.put(`k${i}`, ''.padEnd(600, `${i} `));
+    }
+    world.commit();
+    const gets = () => Array.from({ length: 20 }, (_, i) => world.texts(`k${i}`));
+    const [first] = [gets(), gets()];
+    assert.deepEqual(gets(), first);
+    assert.equal(world.metrics.valueCacheHits.value, hits);
+  }
 });

@@ -97,10 +97,10 @@ class MemoryBackend implements Backend {
   }
 
   keepPage(): void {
-    // No value is shareable.
+    // It has no pages.
   }
 
-  isShareable(): boolean {
+  isInOverflowPage(): boolean {
     return false;
   }
 

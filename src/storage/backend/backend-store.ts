@@ -191,8 +191,8 @@ export class Store implements Backend {
     this.files.database.cache.keepPage(buffer, isKept);
   }
 
-  isShareable(value: Uint8Array): boolean {
-    return this.files.database.cache.isShareable(value);
+  isInOverflowPage(value: Uint8Array): boolean {
+    return this.files.database.cache.isInOverflowPage(value);
   }
 
   scan(

@@ -148,8 +148,11 @@ export interface Backend {
     /** Bypasses the page cache. The value is then valid only until the next read. */
     isOnePass?: boolean,
   ): Uint8Array | undefined;
-  /** Whether the caller may keep the view that `getRevision` has just returned: its bytes never change. */
-  isShareable(value: Uint8Array): boolean;
+  /**
+   * Whether the view that `getRevision` has just returned is in a page with overflow. Few such pages are
+   * cached. Each has a buffer of its own, which never changes, so the caller may keep the view.
+   */
+  isInOverflowPage(value: Uint8Array): boolean;
   /** Whether the caller keeps the buffer of such a view. Meanwhile, its page is not read again. */
   keepPage(buffer: ArrayBufferLike, isKept: boolean): void;
   /** Ascending over revisions [from, end), both as (main, sub); false from visit stops. */

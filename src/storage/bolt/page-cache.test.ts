@@ -72,14 +72,12 @@ test('a bulk read that ends too early returns the pages needed, and caches nothi
   }
 });
 
-test('a value is shared only if it is a fifth of its page', () => {
-  for (const [sizeBytes, isShared] of [
-    [PAGE - 1, false],
-    [PAGE, true],
-  ]) {
-    const { cache } = cacheOf({ 5: { overflow: 4 } });
-    cache.locate(5);
-    const value = cache.bytes.subarray(100, 100 + sizeBytes);
-    assert.equal(cache.isShareable(value), isShared);
-  }
+test('a value is in a page with overflow only if that page has its own buffer', () => {
+  const { cache } = cacheOf({ 5: { overflow: 4 } });
+  const valueIn = (page) => {
+    cache.locate(page);
+    return cache.bytes.subarray(cache.base + 100, cache.base + 200);
+  };
+  assert.equal(cache.isInOverflowPage(valueIn(5)), true);
+  assert.equal(cache.isInOverflowPage(valueIn(3)), false);
 });

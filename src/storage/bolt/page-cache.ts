@@ -30,8 +30,6 @@ const SPARE_ARENA_BYTES_MAX = 16 * 1024 * 1024;
 const ARENA_BYTES_MIN = 64 * 1024;
 /** Pages fetched at once when misses ascend (a scan): one read of 8 costs less than two of 1. */
 const READ_AHEAD_PAGES = 8;
-/** A view keeps its whole page alive, so a value is shared only if it is a good part of it. */
-const SHARED_PAGE_FACTOR_MAX = 5;
 
 export interface CacheOptions {
   readonly file: DiskFile;
@@ -147,11 +145,9 @@ export class PageCache {
     this.pointAt(bytes, view, base);
   }
 
-  /** See `Backend.isShareable`. */
-  isShareable(value: Uint8Array): boolean {
-    const page = this.lastBig;
-    if (page === undefined || page.bytes.buffer !== value.buffer) return false;
-    return value.length * SHARED_PAGE_FACTOR_MAX >= page.bytes.length;
+  /** See `Backend.isInOverflowPage`. */
+  isInOverflowPage(value: Uint8Array): boolean {
+    return this.lastBig?.bytes.buffer === value.buffer;
   }
 
   /** See `Backend.keepPage`. */
