@@ -79,6 +79,7 @@ const STARTS: readonly Row<Start>[] = [
       { ...again, edit: { join: String(host.flags.join).replaceAll('http:', 'https:') } },
     ],
   ],
+  [/missing from --initial-advertise-peer-urls/, replaceIfQuorum],
   [/the WAL is there, but the database is not/, replaceIfQuorum],
   [/the WAL is missing from/, withItsData],
   [
