@@ -166,11 +166,15 @@ export function lag({ members }: ClusterFacts): Observation[] {
   return orPassed(problems, 'The reachable members are up to date.');
 }
 
-function lagText({ lagEntries = 0, metrics }: MemberFacts): string | undefined {
+function lagText(member: MemberFacts): string | undefined {
+  const { lagEntries = 0, metrics, status, earlierStatus } = member;
   const seconds = metrics?.value('etcd_server_read_replica_lag_seconds') ?? 0;
   if (seconds >= REPLICA_LAG_SECONDS)
     return `is a read replica that has been cut off or behind for ${Math.floor(seconds)}s`;
-  return lagEntries >= LAG_ENTRIES ? `is ${lagEntries} entries behind` : undefined;
+  if (lagEntries >= LAG_ENTRIES) return `is ${lagEntries} entries behind`;
+  // In a quiet cluster, a member that is stuck takes long to fall that far behind.
+  const isStuck = status?.hasLeader && status.appliedIndex === earlierStatus?.appliedIndex;
+  return lagEntries > 0 && isStuck ? 'is behind, and has stopped applying entries' : undefined;
 }
 
 export function versions({ members }: ClusterFacts): Observation[] {
