@@ -171,7 +171,8 @@ export class Listener {
       timers,
       handle: (exchange) => {
         if (this.hold === undefined) this.answerClient(exchange);
-        else if (!this.answerDuringRepair(exchange)) this.hold.handle(exchange, this.server);
+        else if (!this.answerDuringRepair(exchange))
+          this.hold.handle(exchange, this.server, options.http);
       },
       onDisconnect: this.grpc.options.onDisconnect,
       gates: {

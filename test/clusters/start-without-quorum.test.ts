@@ -53,6 +53,7 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
     assert.match(await request('/health'), /^503 .*RAFT NO LEADER/);
     assert.match(await request('/metrics'), /^etcd_server_has_leader 0$/m);
     assert.match(await request('/console/'), /^200 <!doctype html>/i);
+    assert.match(await request('/', { headers: { accept: 'text/html' } }), /^200 <!doctype html>/i);
     for (const name of readdirSync(join(ROOT, 'dist/bin/console')))
       assert.match(await request(`/console/${name}`), /^200 /, name);
   };

@@ -54,6 +54,8 @@ export function routeRows(memberId: bigint): Record<PortName, Record<string, Rou
       '/v3beta/': { ...OPEN, status: 404 },
       // Without --enable-v2. Its calls are local gRPC calls, which the walk of the methods covers.
       '/v2/': { ...OPEN, status: 404 },
+      // Only a browser is redirected to the console.
+      '/': { ...OPEN, status: 404 },
       '/console': { ...OPEN, status: 307 },
       '/console/': { ...OPEN, suffix: 'console.js' },
       '/console/session': { access: 'login', status: 200 },

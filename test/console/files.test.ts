@@ -9,6 +9,14 @@ import { put } from '../harness/browser/demo-store.js';
 const FILES = ['', 'console.js', 'console.css', 'icon.svg'];
 /** As transferred, with gzip. */
 const BYTES_MAX = 162_000;
+const BROWSER_ACCEPT = 'text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8';
+const NOT_FOUND = '404 null 404 page not found\n';
+
+/** The status, the Location header and the body. */
+async function rootResponse(url: string, accept: string, method = 'GET'): Promise<string> {
+  const response = await fetch(`${url}/`, { method, headers: { accept }, redirect: 'manual' });
+  return `${response.status} ${response.headers.get('location')} ${await response.text()}`;
+}
 
 test('the files of the console', async (t) => {
   const { clientUrl } = await startServer(t);
@@ -50,6 +58,13 @@ test('the files of the console', async (t) => {
   ]) {
     assert.equal(await statusOf(path), 404, path);
   }
+
+  for (const accept of [BROWSER_ACCEPT, 'application/json, TEXT/HTML; q=0.5'])
+    assert.equal(await rootResponse(clientUrl, accept), '307 console/ ', accept);
+  for (const accept of ['*/*', 'text/*', 'application/json', 'text/html;q=0, */*'])
+    assert.equal(await rootResponse(clientUrl, accept), NOT_FOUND, accept);
+  assert.equal(await rootResponse(clientUrl, BROWSER_ACCEPT, 'POST'), NOT_FOUND);
+  assert.equal(await rootResponse(`${clientUrl}/other`, BROWSER_ACCEPT), NOT_FOUND);
 });
 
 test('times of revisions', async (t) => {
@@ -75,4 +90,5 @@ test('no console without the gateway', async (t) => {
   for (const name of [...FILES, 'times', 'session', 'cluster', 'history']) {
     assert.equal((await fetch(`${clientUrl}/console/${name}`)).status, 404);
   }
+  assert.equal(await rootResponse(clientUrl, BROWSER_ACCEPT), NOT_FOUND);
 });

@@ -82,6 +82,8 @@ export const PROXY_CASES: Cases = {
 
     const upgraded = await openTab(stage, `http://127.0.0.1:${port}/upgraded/${place}`);
     await upgraded.read('.panel .badge', 'Live');
+    await upgraded.tab.goto(`http://127.0.0.1:${port}/etcd/`);
+    assert.equal(await upgraded.evaluate('location.pathname'), '/etcd/console/');
     await upgraded.close(NETWORK_ERRORS);
 
     const refused = await openTab(stage, `http://127.0.0.1:${port}/refusing/console/`);

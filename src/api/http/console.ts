@@ -36,9 +36,21 @@ export function addConsole(routes: HttpRoutes, server: MemberView, files: Consol
   const page = new ConsolePage(server, files);
   routes.below(PATH, (exchange) => page.answer(exchange));
   // Relative, because a proxy may serve the member under a path.
-  routes.any('/console', (exchange) =>
-    exchange.respond(307, [['Location', 'console/']], EMPTY_BYTES),
-  );
+  const location: HttpHeader = ['Location', 'console/'];
+  routes.any('/console', (exchange) => exchange.respond(307, [location], EMPTY_BYTES));
+  routes.any('/', (exchange) => {
+    if (wantsHtml(exchange)) exchange.respond(307, [location, ['Vary', 'Accept']], EMPTY_BYTES);
+    else plainError(exchange, 404, '404 page not found\n');
+  });
+}
+
+/** Whether a browser is navigating. Programs accept any type, or name another one. */
+export function wantsHtml(exchange: HttpExchange): boolean {
+  if (exchange.method !== 'GET' && exchange.method !== 'HEAD') return false;
+  return (exchange.header('accept') ?? '').split(',').some((range) => {
+    const [type, ...parameters] = range.split(';').map((part) => part.trim().toLowerCase());
+    return type === 'text/html' && !parameters.some((one) => /^q=0(\.0*)?$/.test(one));
+  });
 }
 
 class ConsolePage {

@@ -13,6 +13,8 @@ import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { respondStatus } from '../console/caller.js';
 import type { StatusView } from '../server-views.js';
+import { wantsHtml } from './console.js';
+import type { HttpOptions } from './front-door.js';
 
 const MONITORING = /^\/(metrics|health|(livez|readyz)(\/\w+)?)$/;
 const CONSOLE_FILE = /^\/console(\/([\w-]+\.\w+)?)?$/;
@@ -40,9 +42,11 @@ export class StartupHold {
   }
 
   /** `server` is undefined until the member has opened its data. */
-  handle(exchange: HttpExchange, server: StatusView | undefined): void {
+  handle(exchange: HttpExchange, server: StatusView | undefined, options: HttpOptions = {}): void {
     const path = exchange.encodedPath;
-    const isPublic = MONITORING.test(path) || CONSOLE_FILE.test(path);
+    const hasConsole = options.hasGateway !== false && options.consoleFiles !== undefined;
+    const leadsToConsole = hasConsole && path === '/' && wantsHtml(exchange);
+    const isPublic = MONITORING.test(path) || CONSOLE_FILE.test(path) || leadsToConsole;
     if (!isPublic && !path.startsWith('/console/')) {
       this.waiting.add(exchange);
       exchange.onClose(() => this.waiting.delete(exchange));
