@@ -64,7 +64,7 @@ function Console(): VNode {
   const { page, key } = router.place;
 
   useLayoutEffect(() => {
-    document.title = key === undefined ? `${titleOf(page)}, etcd` : keyText(key);
+    document.title = key === undefined ? `${titleOf(page)}, etcd-ts` : keyText(key);
   }, [page, key]);
   useLayoutEffect(() => setDialog(undefined), [page, isLoginRequired, restores]);
   useLayoutEffect(() => notify(''), [session?.user]);

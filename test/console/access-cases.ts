@@ -62,7 +62,7 @@ export const ACCESS_CASES: Cases = {
     await page.click('button', 'Add tenant');
     await page.submit('Add tenant', { name: 'shop', max_keys: '10', max_bytes: '64' });
     await page.read('.notice', 'Tenant added.');
-    await page.read(TENANTS, '0 B of 64.0 MiB');
+    await page.read(TENANTS, '0 B of 64 MB');
     await page.clickInRow(TENANTS, 'shop', 'Add user');
     await page.submit('Add user', { user: 'guest' });
     await page.read('.notice', 'User added');
@@ -78,7 +78,7 @@ export const ACCESS_CASES: Cases = {
     }
     await page.clickInRow(TENANTS, 'shop', 'Limits');
     await page.submit('Update limits', { max_keys: '20', max_bytes: '' });
-    assert.doesNotMatch(await page.read(TENANTS, `${hasAuth ? 1 : 0} of 20`), /MiB/);
+    assert.doesNotMatch(await page.read(TENANTS, `${hasAuth ? 1 : 0} of 20`), /MB/);
     await page.clickInRow(TENANTS, 'shop', 'Remove');
     await page.submit('Remove user');
     await page.gone(TENANTS, 'guest');

@@ -58,8 +58,8 @@ export const CLUSTER_CASES: Cases = {
     for (const title of ['Watchers', 'Bytes per second'])
       await page.read(`.chart[aria-label="${title}"] .legend b:text-matches("[0-9]")`);
     for (const [title, value] of [
-      ['Database size', '[\\d.]+ [KM]iB'],
-      ['Memory', '[\\d.]+ MiB'],
+      ['Database size', '[\\d.]+ [kM]B'],
+      ['Memory', '[\\d.]+ MB'],
       ['CPU', '[\\d.]+%'],
       ['Leader changes', '[1-9]'],
     ]) {

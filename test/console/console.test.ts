@@ -13,6 +13,7 @@ import { ask, base64, fillStore, put, remove } from '../harness/browser/demo-sto
 import { installCertificates } from '../harness/browser/certificate-store.js';
 import { requireTool } from '../harness/required-tools.js';
 import { mutualTls } from './certificate-scene.js';
+import { firstVisit } from './first-visit-scenes.js';
 import { undo } from './undo-scene.js';
 import { volume } from './volume-scenes.js';
 
@@ -37,9 +38,9 @@ async function browsing(t: TestContext, browser: Browser): Promise<void> {
 
   await page.read('.history', 'There are no earlier changes');
   const [last, before] = await page.readAll('.timeline li');
-  assert.match(last ?? '', /^replicas: 2 → 3.*by kubectl-edit$/s);
+  assert.match(last ?? '', /^replicas: 2 → 3, image: …1\.25\.0 → …1\.24\.0\s.*by kubectl-edit$/s);
   assert.match(before ?? '', /^image: …1\.24\.0 → …1\.25\.0.*by argocd-controller$/s);
-  await page.click('.timeline a', '1.25.0');
+  await page.click('.timeline a', '→ …1.25.0');
   assert.match(await page.read('.diff ins', 'image'), /^ +image: registry.*:1\.25\.0$/m);
 
   // A place is its address.
@@ -188,7 +189,7 @@ async function hostility(t: TestContext, browser: Browser): Promise<void> {
   await page.go('#keys?key=empty');
   await page.read('.panel', 'The value is empty.');
   await page.go('#keys?key=large');
-  await page.click('.panel button', 'Show full value: 1016 KiB');
+  await page.click('.panel button', 'Show full value: 1.0 MB');
   assert.equal(await page.evaluate(`document.querySelector('pre').textContent.length`), 1_040_000);
   await page.close();
 }
@@ -267,6 +268,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   'a hundred thousand keys are not read': size,
   'a learner reports that the voters are gone': learner,
   'a read replica is labeled, and has no Promote button': readReplica,
+  'a first visit': firstVisit,
   'large and lopsided stores': volume,
   'Undo restores deleted keys and overwrites nothing': undo,
 };

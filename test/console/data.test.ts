@@ -80,6 +80,49 @@ async function leaseSearch(url: string, store: Store, requests: () => number): P
   assert.deepEqual((await find('worker-29', { isQuick: true, searchedMax: 50 })).ids, [29]);
 }
 
+async function dominantForLimitedUser(url: string, root: Store): Promise<void> {
+  const { KeySet } = await import('../../src/console/data/key-set.js');
+  const { KeyTree } = await import('../../src/console/data/key-tree.js');
+  const { Store, rangeOfPrefix } = await import('../../src/console/data/store.js');
+  for (const [prefix, length] of Object.entries({ '/p/': 300, '/q/': 60, '/r/': 10 }))
+    await putAll(
+      url,
+      Array.from({ length }, (_, i) => `${prefix}${i}`),
+    );
+  const openFolders = async (...readable: string[]): Promise<string[]> => {
+    const store = new Store(root.gateway);
+    store.readable = new KeySet(readable.map(rangeOfPrefix));
+    const tree = new KeyTree(store, '', undefined);
+    await tree.load(signal);
+    return tree.rows().flatMap((row) => (row.kind === 'folder' && row.isOpen ? [row.prefix] : []));
+  };
+  assert.deepEqual(await openFolders('/p/', '/q/', '/r/'), ['/p/']);
+  assert.deepEqual(await openFolders('/q/', '/r/'), ['/q/']);
+}
+
+async function hiddenRenewals({ gateway }: Store): Promise<void> {
+  const { ChangeLog } = await import('../../src/console/data/change-log.js');
+  const log = new ChangeLog(gateway, { from: 'k' }, 1, true);
+  const version = { key: 'k', value: new Uint8Array(), lease: '1' };
+  let revision = 0;
+  const add = (count: number, isRenewal: (revision: number) => boolean): void => {
+    for (let i = 0; i < count; i++) {
+      const previous = isRenewal(++revision) ? version : undefined;
+      log.add([{ kind: 'changed', key: 'k', revision, current: version, previous }]);
+    }
+    log.takeIn();
+    assert.equal(log.moments.length + log.hiddenCount, revision - log.knownFrom + 1);
+  };
+  add(1, () => false);
+  for (let i = 0; i < 4; i++) add(500, () => true);
+  assert.deepEqual([log.moments.length, log.hiddenCount], [1, 2000]);
+  // The list loses its oldest rows, and then all of them in a burst.
+  for (let i = 0; i < 5; i++) add(500, (one) => one % 2 === 0);
+  assert.equal(log.moments.length, 1000);
+  add(1200, () => true);
+  assert.equal(log.moments.length, 0);
+}
+
 test("the console's data layer", async (t) => {
   const { clientUrl } = await startServer(t, { flags: ['--max-txn-ops=600'] });
   // The gateway module takes the member's address from the page when it loads.
@@ -96,5 +139,11 @@ test("the console's data layer", async (t) => {
   );
   await t.test('a lease is found by any part of a key, within limits', () =>
     leaseSearch(clientUrl, store, timeToLiveRequests),
+  );
+  await t.test('the dominant prefix is that of the readable keys', () =>
+    dominantForLimitedUser(clientUrl, store),
+  );
+  await t.test('hidden renewals displace no change, and their count follows the list', () =>
+    hiddenRenewals(store),
   );
 });

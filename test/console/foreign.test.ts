@@ -83,7 +83,7 @@ test('the console on the real etcd', { skip: skip || noGo }, async (t) => {
   for (let i = 0; i < 5; i++) await put(member.clientUrl, '/large', String(i).repeat(1_048_576));
   await page.go('#changes');
   await page.read('footer', 'Older changes are not loaded');
-  assert.deepEqual(await page.readAll('.event .gist'), ['1.0 MiB → 1.0 MiB']);
+  assert.deepEqual(await page.readAll('.event .gist'), ['1.0 MB → 1.0 MB']);
   await page.go('#cluster');
   await page.read('.page h2', 'm1 is the leader of a single-member cluster');
   await page.click('button', 'Defragment');

@@ -288,10 +288,7 @@ export const KEY_CASES: Cases = {
     for (const size of [204_800, 102_400])
       await client.kv.put(`/big/${MARKUP}/blob`, 'x\n'.repeat(size / 2));
     await page.go('#space?in=/');
-    assert.match(
-      await page.read('[aria-label=Prefixes] tbody tr'),
-      /^big\/\s+1\s+100 KiB\s+200 KiB/,
-    );
+    assert.match(await page.read('[aria-label=Prefixes] tbody tr'), /^big\/\s+1\s+102 kB\s+205 kB/);
     await page.click('.treemap a', 'big/');
     await page.read('.breadcrumbs', MARKUP);
     const href = await page.find('[aria-label="Largest keys"] a').getAttribute('href');

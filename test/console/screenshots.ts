@@ -44,6 +44,12 @@ test('screenshots', async (t) => {
   await page.show(DESK);
   await saveAll('empty');
   await populate(stage);
+  await page.show({ ...DESK, height: 780 });
+  await page.go('#keys?in=/registry/&key=/registry/deployments/shop/web&change=20');
+  await page.read('.diff ins');
+  await page.evaluate(`seen('.history').scrollIntoView()`);
+  await save('history');
+  await page.show(DESK);
   for (const [kind, size] of Object.entries(KINDS)) {
     for (const [rank, namespace] of [...NAMESPACES, NAMESPACES[size % 4]].entries()) {
       const value = base64(

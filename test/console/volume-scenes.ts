@@ -92,7 +92,7 @@ async function largeHistory(
   take();
   await page.go('#keys?in=other&key=large');
   await page.read('.history', 'There are no earlier changes');
-  assert.equal((await page.readAll('.timeline .gist'))[0], '1.0 MiB → 1.0 MiB');
+  assert.equal((await page.readAll('.timeline .gist'))[0], '1.0 MB → 1.0 MB');
   assertBelow(4 * MB, 'the history of a large value');
 }
 

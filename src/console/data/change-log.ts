@@ -17,6 +17,8 @@ const WINDOW_GROWTH = 8;
 const REVISIONS_AT_ONCE = 100_000;
 /** No further window is read once this many bytes, as `costOf` counts them, have arrived. */
 const COST_AT_ONCE = 131_072;
+/** Hidden renewals are downloaded too, and may be nearly all that there is. */
+const COST_AT_ONCE_HIDING = 1_048_576;
 /** A list that grows while somebody looks at it loses its other end. */
 const ROWS_MAX = 1000;
 
@@ -26,18 +28,41 @@ export class ChangeLog {
   /** The first revision that the cluster still has; known once `isComplete`. */
   begin = 1;
   isComplete = false;
+  readonly hidesRenewals: boolean;
   private readonly gateway: Gateway;
   private readonly range: KeyRange;
+  /** Counts of hidden renewals, by the revision of the listed moment or the window start before them. */
+  private readonly hidden = new Map<number, number>();
   private fresh = new Moments();
   /** Everything from here on is in `moments`. */
   knownFrom: number;
   private windowRevisions = WINDOW_REVISIONS;
 
   /** `before`: only what happened before this revision; the rest is added. */
-  constructor(gateway: Gateway, range: KeyRange, before: number) {
+  constructor(gateway: Gateway, range: KeyRange, before: number, hidesRenewals = false) {
     this.gateway = gateway;
     this.range = range;
     this.knownFrom = before;
+    this.hidesRenewals = hidesRenewals;
+  }
+
+  /** The lease renewals since `knownFrom` that are not in `moments`. */
+  get hiddenCount(): number {
+    return [...this.hidden.values()].reduce((sum, count) => sum + count, 0);
+  }
+
+  /** Drops and counts transactions that only renew leases. None of `found` is older than `from`. */
+  private listed(found: readonly Moment[], from: number): readonly Moment[] {
+    if (!this.hidesRenewals) return found;
+    const listed: Moment[] = [];
+    for (const moment of found.toReversed()) {
+      const { rows, count, isPartial } = moment;
+      if (!isPartial && rows.length === count && rows.every((row) => row.isRenewal)) {
+        const after = listed.at(-1)?.revision ?? from;
+        this.hidden.set(after, (this.hidden.get(after) ?? 0) + count);
+      } else listed.push(moment);
+    }
+    return listed.reverse();
   }
 
   /** What has happened since; `takeIn` makes moments of it, once for as many as have come. */
@@ -47,10 +72,11 @@ export class ChangeLog {
 
   takeIn(): void {
     const { fresh, moments } = this;
-    const added = fresh.newestFirst();
     this.fresh = new Moments();
     // So much has come that some was let go: the list begins anew behind the gap.
     if (fresh.keptFrom > 0) moments.length = 0;
+    const from = fresh.keptFrom || (moments[0]?.revision ?? this.knownFrom);
+    const added = this.listed(fresh.newestFirst(), from);
     let rowsLeft = Math.max(ROWS_MAX, moments.flatMap(({ rows }) => rows).length);
     moments.unshift(...added);
     const excess = moments.findIndex(({ rows }) => {
@@ -59,7 +85,8 @@ export class ChangeLog {
     });
     if (excess > 0) moments.length = excess;
     else if (fresh.keptFrom === 0) return;
-    this.knownFrom = moments.at(-1)?.revision ?? this.knownFrom;
+    this.knownFrom = excess > 0 ? moments[excess - 1].revision : fresh.keptFrom;
+    for (const after of this.hidden.keys()) if (after < this.knownFrom) this.hidden.delete(after);
     this.isComplete = false;
   }
 
@@ -71,7 +98,7 @@ export class ChangeLog {
     let isWhole = true;
     while (
       isWhole &&
-      cost < COST_AT_ONCE &&
+      cost < (this.hidesRenewals ? COST_AT_ONCE_HIDING : COST_AT_ONCE) &&
       !this.isComplete &&
       this.moments.length < momentsMax &&
       readRevisions < REVISIONS_AT_ONCE
@@ -85,7 +112,7 @@ export class ChangeLog {
       if ('compacted' in window) this.begin = window.compacted;
       else {
         const windowRevisions = this.knownFrom - window.from;
-        this.moments.push(...window.moments);
+        this.moments.push(...this.listed(window.moments, window.from));
         // One that had too much in it was long enough.
         isWhole = window.from === start;
         this.windowRevisions = isWhole

@@ -56,15 +56,27 @@ function differenceOf(before: Version, after: Version): string {
   const [gone, come] = (['gone', 'new'] as const).map((kind) =>
     told.filter((one) => one.kind === kind),
   );
-  const more = Math.max(gone?.length ?? 0, come?.length ?? 0) - 1;
-  return `${pairText(gone?.[0]?.text, come?.[0]?.text)}${more > 0 ? `, ${more} more` : ''}`;
+  const pairs = [pairText(gone[0]?.text, come[0]?.text)];
+  // A second field that went unmentioned would make the history seem to contradict the value.
+  if (gone.length > 1 && come.length > 1 && sharedName(gone[1].text, come[1].text) !== '')
+    pairs.push(pairText(gone[1].text, come[1].text));
+  const more = Math.max(gone.length, come.length) - pairs.length;
+  return `${pairs.join(', ')}${more > 0 ? `, ${more} more` : ''}`;
+}
+
+/** The field that both lines set, with its indentation and colon, or ''. */
+function sharedName(gone: string, come: string): string {
+  const name = /^\s*(- )?"?[\w./-]+"?:\s+/.exec(gone)?.[0] ?? '';
+  return come.startsWith(name) ? name : '';
 }
 
 function pairText(gone: string | undefined, come: string | undefined): string {
-  if (gone === undefined) return `+ ${cut(bare(come ?? ''))}`;
-  if (come === undefined) return `− ${cut(bare(gone))}`;
-  const name = /^\s*(- )?"?[\w./-]+"?:\s+/.exec(gone)?.[0] ?? '';
-  if (name === '' || !come.startsWith(name)) return `${cut(bare(gone))} → ${cut(bare(come))}`;
+  // In YAML, `status: {}` becomes `status:` when it gets its first field.
+  if (gone === undefined || gone === `${come} {}`)
+    return `+ ${cut(bare(come ?? '').replace(/:$/, ''))}`;
+  if (come === undefined || come === `${gone} {}`) return `− ${cut(bare(gone).replace(/:$/, ''))}`;
+  const name = sharedName(gone, come);
+  if (name === '') return `${cut(bare(gone))} → ${cut(bare(come))}`;
   const [old, now] = withoutCommon(bare(gone.slice(name.length)), bare(come.slice(name.length)));
   return `${name.trim().replace(/^- |"/g, '')} ${cut(old)} → ${cut(now)}`;
 }

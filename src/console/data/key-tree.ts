@@ -61,6 +61,8 @@ export class KeyTree {
 
   /** The folders above this key are open, and it is listed. */
   private revealed = '';
+  /** The folders above this prefix are open. Decided once, so that the tree stays as keys come. */
+  private dominant = '';
 
   constructor(source: Store, prefix: string, at: number | undefined) {
     this.source = source;
@@ -82,12 +84,15 @@ export class KeyTree {
     const root = await this.read(this.prefix, signal, source);
     const open = new Map<string, Level>();
     const levels = [root];
+    const isOpening = this.root === undefined && this.prefix === '' && this.revealed === '';
     for (const level of levels) {
+      if (isOpening) this.dominant = dominantFolder(level, root.count) ?? this.dominant;
       for (const entry of level.entries) {
         if (entry.kind === 'key') continue;
         const { prefix: id } = entry;
+        const isWanted = this.revealed.startsWith(id) || this.dominant.startsWith(id);
         // A small store is seen at a glance.
-        if (!(this.chosen.get(id) ?? (isSmall || this.revealed.startsWith(id)))) continue;
+        if (!(this.chosen.get(id) ?? (isSmall || isWanted))) continue;
         const inside = await this.read(id, signal, source);
         open.set(id, inside);
         levels.push(inside);
@@ -160,6 +165,14 @@ export class KeyTree {
     const count = inside?.count ?? entry.count;
     return { kind: 'folder', depth, id, prefix, name, count, isOpen: inside !== undefined };
   }
+}
+
+/** The top-level folder with more than half of all keys. A leading slash is not a level. */
+function dominantFolder({ prefix, entries }: Level, keyCount: number): string | undefined {
+  if (prefix !== '' && prefix !== '/') return undefined;
+  return entries
+    .filter((entry) => entry.kind === 'folder')
+    .find(({ count }) => 2 * count > keyCount)?.prefix;
 }
 
 /** Keys that have been read all at once: the rest needs no server. */

@@ -28,6 +28,14 @@ test('the summary of a change does not quote a Secret', () => {
   assert.equal(rowOfChange(secret('YQ=='), {}).gist, 'Secret changed');
 });
 
+test('the summary of a change names its first two fields', () => {
+  const gist = (before, after) => rowOfChange(before, after).gist;
+  assert.equal(gist({ a: 1, b: 1, c: 1 }, { a: 2, b: 3, c: 4 }), 'a: 1 → 2, b: 1 → 3, 1 more');
+  assert.equal(gist({ a: 1, b: 1 }, { a: 2, c: 1 }), 'a: 1 → 2, 1 more');
+  assert.equal(gist({ status: {} }, { status: { a: 1 } }), '+ status, 1 more');
+  assert.equal(gist({ status: { a: 1 } }, { status: {} }), '− status, 1 more');
+});
+
 test('the summary of a change in a long line takes linear time', () => {
   const line = (end) => ({ text: `${'a'.repeat(60_000)}/${end}` });
   const start = process.cpuUsage();

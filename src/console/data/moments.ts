@@ -5,6 +5,7 @@
 
 import { gistOf } from './gist.js';
 import { type FieldManager, readKubernetes } from '../../format/kubernetes-text.js';
+import { isRenewal } from './renewals.js';
 import type { Change } from './watch-socket.js';
 
 export interface ChangeRow {
@@ -17,6 +18,7 @@ export interface ChangeRow {
   readonly gist: string;
   /** The author of a change to a Kubernetes object, if the change itself records one. */
   readonly writer: FieldManager | undefined;
+  readonly isRenewal: boolean;
 }
 
 /** What a revision changed, all at once. */
@@ -84,7 +86,9 @@ export class Moments {
 export function rowOf(change: Change): ChangeRow {
   const { kind, key, revision, current } = change;
   const writer = writerOf(change);
-  return { kind, key, revision, version: current?.version ?? 0, gist: gistOf(change), writer };
+  const version = current?.version ?? 0;
+  const gist = gistOf(change);
+  return { kind, key, revision, version, gist, writer, isRenewal: isRenewal(change) };
 }
 
 /** The one manager to which this change gave a new time. Scaling or removing a field gives none. */

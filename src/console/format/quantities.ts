@@ -1,7 +1,8 @@
 // Numbers, sizes and times as people read them.
 
-const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-const UNIT = 1024;
+/** Those of etcdctl, whose findings the console shows. */
+const SIZE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
+const UNIT = 1000;
 const COUNT = new Intl.NumberFormat('en');
 
 /** `1,204` */
@@ -14,7 +15,7 @@ export function countOf(count: number, one: string, many = `${one}s`): string {
   return `${countText(count)} ${count === 1 ? one : many}`;
 }
 
-/** `312 B`, `1.2 KiB` */
+/** `312 B`, `1.2 kB` */
 export function sizeText(sizeBytes: number): string {
   let size = sizeBytes;
   let unit = 0;
@@ -22,7 +23,7 @@ export function sizeText(sizeBytes: number): string {
     size /= UNIT;
     unit += 1;
   }
-  const digits = unit === 0 || size >= 100 ? 0 : 1;
+  const digits = unit === 0 || size >= 10 ? 0 : 1;
   return `${size.toFixed(digits)} ${SIZE_UNITS[unit]}`;
 }
 

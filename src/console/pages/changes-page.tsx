@@ -19,6 +19,7 @@ const KINDS = { created: 'Created', changed: 'Updated', deleted: 'Deleted' };
 export function ChangesPage(): VNode {
   const { place, session, go } = useApp();
   const [chosen, choose] = useState('');
+  const [hidesRenewals, hideRenewals] = useState(false);
   const [draft, setDraft] = useState<string | undefined>(undefined);
   // A watch must lie within the user's permissions.
   const ranges = session.readable.clip(rangeOfPrefix(place.prefix));
@@ -53,7 +54,12 @@ export function ChangesPage(): VNode {
         )}
       </div>
       {range ? (
-        <ChangeList key={JSON.stringify([range, place.at])} range={range} />
+        <ChangeList
+          key={JSON.stringify([range, place.at])}
+          range={range}
+          hidesRenewals={hidesRenewals}
+          hideRenewals={hideRenewals}
+        />
       ) : (
         <Empty title="No readable keys">
           Your roles have no read permission under this prefix.
@@ -63,7 +69,14 @@ export function ChangesPage(): VNode {
   );
 }
 
-function ChangeList({ range }: { range: KeyRange }): VNode {
+interface ListProps {
+  readonly range: KeyRange;
+  /** The page keeps this choice when the range changes. */
+  readonly hidesRenewals: boolean;
+  readonly hideRenewals: (hides: boolean) => void;
+}
+
+function ChangeList({ range, hidesRenewals, hideRenewals }: ListProps): VNode {
   const { store, gateway, place } = useApp();
   const [isByKey, setByKey] = useState(false);
   const [run, resume] = useVersion();
@@ -76,9 +89,9 @@ function ChangeList({ range }: { range: KeyRange }): VNode {
         keysOnly: true,
         signal,
       });
-      return { run, ...startLog(gateway, range, place.at ?? revision) };
+      return { run, ...startLog(gateway, range, place.at ?? revision, hidesRenewals) };
     },
-    [run],
+    [run, hidesRenewals],
   );
   const isPaused = start.value?.run === pausedRun;
   const { log, state, footer } = useChangeLog(range, start.value, {
@@ -92,6 +105,9 @@ function ChangeList({ range }: { range: KeyRange }): VNode {
         <h2>
           Changes <LiveBadge state={state} />
         </h2>
+        <Button aria-pressed={hidesRenewals} onClick={() => hideRenewals(!hidesRenewals)}>
+          Hide lease renewals
+        </Button>
         <Button aria-pressed={isByKey} onClick={() => setByKey(!isByKey)}>
           By key
         </Button>
@@ -102,8 +118,17 @@ function ChangeList({ range }: { range: KeyRange }): VNode {
         )}
       </header>
       <ErrorText>{start.error}</ErrorText>
+      {log?.hidesRenewals && (
+        <p class="quiet renewals">
+          <b>{countOf(log.hiddenCount, 'lease renewal')} hidden:</b> puts that rewrite a leased key
+          with the same value, Kubernetes Leases that change only their renewTime, and
+          kube-apiserver's masterleases and peerserverleases.
+        </p>
+      )}
       {log && moments.length === 0 && (
-        <Empty title="No changes">Puts and deletes under this prefix appear here.</Empty>
+        <Empty title={log.hiddenCount > 0 ? 'No other changes' : 'No changes'}>
+          Puts and deletes under this prefix appear here.
+        </Empty>
       )}
       {moments.length > 0 && (
         <ol class="events">

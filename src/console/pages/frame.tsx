@@ -10,6 +10,7 @@ import { countText } from '../format/quantities.js';
 import { type Dialog, type Router, useApp } from '../ui/context.js';
 import { Button } from '../ui/controls.js';
 import { PAGES, type Page } from '../ui/place.js';
+import { manualDialog } from './manual.js';
 
 const PAGES_WITH_HISTORY: readonly Page[] = ['keys', 'changes'];
 
@@ -53,7 +54,7 @@ export function Header({ monitor, router, open, theme, toggleTheme }: HeaderProp
     <header class="top">
       <a class="brand" href="#overview">
         <img src="icon.svg" alt="" />
-        etcd
+        etcd-ts
       </a>
       <nav>
         {!isLoginRequired &&
@@ -75,6 +76,16 @@ export function Header({ monitor, router, open, theme, toggleTheme }: HeaderProp
       {cluster && (
         <Button class="plain" title="View an earlier revision" onClick={viewPast}>
           Revision {countText(cluster.revision)}
+        </Button>
+      )}
+      {session && (
+        <Button
+          class="plain"
+          title="Manual"
+          aria-label="Manual"
+          onClick={() => open(manualDialog())}
+        >
+          ?
         </Button>
       )}
       <Button

@@ -37,7 +37,7 @@ export function Login({ gateway, monitor }: { gateway: Gateway; monitor: Monitor
       <div class="page">
         <Outage />
         <form ref={form} class="login card" onSubmit={submit}>
-          <h1>Log in to etcd</h1>
+          <h1>Log in to etcd-ts</h1>
           <Field
             label="User"
             name="user"

@@ -33,8 +33,13 @@ interface LogOptions {
 const PAGE_REVISIONS = 100;
 const REDRAW_MS = 250;
 
-export function startLog(gateway: Gateway, range: KeyRange, revision: number): LogStart {
-  return { revision, log: new ChangeLog(gateway, range, revision + 1) };
+export function startLog(
+  gateway: Gateway,
+  range: KeyRange,
+  revision: number,
+  hidesRenewals = false,
+): LogStart {
+  return { revision, log: new ChangeLog(gateway, range, revision + 1, hidesRenewals) };
 }
 
 export function useChangeLog(

@@ -13,8 +13,8 @@ export interface ChartSpec {
   /** By label. The user chooses one if there are several. */
   readonly fields: Readonly<Record<string, keyof MetricSample>>;
   readonly format: (value: number) => string;
-  /** Ticks at powers of two, for bytes and small counts. */
-  readonly isBinary?: boolean;
+  /** Ticks at whole numbers, for bytes and small counts. */
+  readonly isWhole?: boolean;
   /** Draws bars, and shows their sum. */
   readonly isEvents?: boolean;
 }
@@ -35,7 +35,11 @@ interface Period {
 const HEIGHT = 140;
 const TICK_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 240, 360, 720];
 const COLOUR_COUNT = 7;
-const POWERS_OF_TWO = Array.from({ length: 44 }, (_, i) => 2 ** i);
+/** 1, 2, 5, 10, 20, … */
+const WHOLE_STEPS = Array.from(
+  { length: 40 },
+  (_, i) => [1, 2, 5][i % 3] * 10 ** Math.floor(i / 3),
+);
 
 function clock(seconds: number, withSeconds: boolean): string {
   return timeOfDayText(new Date(seconds * 1000)).slice(0, withSeconds ? 8 : 5);
@@ -97,7 +101,7 @@ function optionsOf(
         space: 24,
         grid: { stroke: colour('line'), width: 1 },
         values: (_plot, ticks) => ticks.map(spec.format),
-        ...(spec.isBinary && { incrs: POWERS_OF_TWO }),
+        ...(spec.isWhole && { incrs: WHOLE_STEPS }),
       },
     ],
     series: [{}, ...lines],

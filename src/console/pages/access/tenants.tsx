@@ -10,7 +10,7 @@ import { calling, Directory, optionsOf } from './directory.js';
 
 const LIMITS = [
   { field: 'max_keys', label: 'Maximum keys', unit: 1 },
-  { field: 'max_bytes', label: 'Maximum size in MiB', unit: 1_048_576 },
+  { field: 'max_bytes', label: 'Maximum size in MB', unit: 1_000_000 },
   { field: 'max_rps', label: 'Maximum requests per second on each member', unit: 1 },
 ] as const;
 const NO_LIMIT = -1;

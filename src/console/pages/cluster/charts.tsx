@@ -45,7 +45,7 @@ const BYTES: ChartSpec = {
   title: 'Bytes per second',
   fields: { Sent: 'sentBytesPerSecond', Received: 'receivedBytesPerSecond' },
   format: sizeText,
-  isBinary: true,
+  isWhole: true,
 };
 
 export const TRAFFIC_CHARTS: readonly ChartSpec[] = [
@@ -67,7 +67,7 @@ const CHARTS: readonly ChartSpec[] = [
     title: 'Watchers',
     fields: { All: 'watchers', Lagging: 'laggingWatchers' },
     format: countText,
-    isBinary: true,
+    isWhole: true,
   },
   {
     title: 'Request latency',
@@ -83,16 +83,16 @@ const CHARTS: readonly ChartSpec[] = [
     title: 'Leader changes',
     fields: { '': 'leaderChanges' },
     format: countText,
-    isBinary: true,
+    isWhole: true,
     isEvents: true,
   },
   CPU,
-  { title: 'Memory', fields: { '': 'memoryBytes' }, format: sizeText, isBinary: true },
+  { title: 'Memory', fields: { '': 'memoryBytes' }, format: sizeText, isWhole: true },
   {
     title: 'Database size',
     fields: { File: 'dbSize', 'In use': 'dbSizeInUse' },
     format: sizeText,
-    isBinary: true,
+    isWhole: true,
   },
 ];
 
