@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript-api';
 import { Descriptions } from './api/descriptions.js';
+import { publicMembers, targetOf } from './api/symbols.js';
 import { ROOT } from './differential/root.js';
 
 export const API_PAGE = join(ROOT, 'docs', 'reference', 'API.md');
@@ -50,14 +51,6 @@ const linkTo = (heading: string): string =>
 const wrapped = (text: string): string =>
   text.replace(new RegExp(`(.{1,${WIDTH}})(?: |$)`, 'g'), '$1\n').trimEnd();
 const byName = (a: ts.Symbol, b: ts.Symbol): number => (a.name < b.name ? -1 : 1);
-
-function isPublic(declaration: ts.Declaration): boolean {
-  const name = ts.getNameOfDeclaration(declaration);
-  const flags = ts.getCombinedModifierFlags(declaration);
-  if (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) return false;
-  if (name !== undefined && ts.isPrivateIdentifier(name)) return false;
-  return !declaration.getSourceFile().fileName.includes('/lib/lib.');
-}
 
 /** The type as its declaration spells it, or else as the compiler infers it. */
 function typeText(checker: ts.TypeChecker, type: ts.Type, node?: ts.TypeNode): string {
@@ -126,10 +119,6 @@ function aliasText(checker: ts.TypeChecker, type: ts.Type, node?: ts.TypeNode): 
   return values.join(' | ').replace(/(.{90,}?) \|/g, '$1\n  |');
 }
 
-function targetOf(checker: ts.TypeChecker, exported: ts.Symbol): ts.Symbol {
-  return exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-}
-
 function memberLines({ checker, descriptions }: Page, member: ts.Symbol): string[] {
   const comment = wrapped(descriptions.of(member)).split('\n').filter(Boolean);
   return [...comment.map((line) => `// ${line}`), ...new Set(valueLines(checker, member))];
@@ -170,7 +159,7 @@ function declarationText(page: Page, exported: ts.Symbol, heading: string): stri
   }
   const isClass = type.isClass() && !isTypeOnly;
   const constructors = isClass ? checker.getTypeOfSymbol(symbol).getConstructSignatures() : [];
-  const members = type.getProperties().filter((member) => member.declarations?.some(isPublic));
+  const members = publicMembers(type);
   const lines = [
     ...constructors.map((one) => `new ${signatureText(checker, one)};`),
     ...bodyLines(page, members.sort(byName), heading),

@@ -16,17 +16,20 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { reachableDeclarations } from './declarations.mjs';
 import { installMissing, MANIFEST, ROOT } from './install.mjs';
 
 const TYPES = join(ROOT, 'dist', 'types');
 const DECLARED = join(ROOT, 'dist', `declared-${process.pid}`);
+const API = join(ROOT, 'tools', 'api');
 const COMPILER = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
 /** What the declarations need, whatever the consumer's `target`, and without @types/node. */
 const LIBRARIES = '/// <reference lib="es2022" />\n/// <reference lib="esnext.disposable" />\n';
 
 const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-if (changedMs(join(TYPES, 'package.json')) > changedMs(join(ROOT, 'dist', '.bundled')))
+const inputs = [join(ROOT, 'dist', '.bundled'), ...readdirSync(API).map((name) => join(API, name))];
+if (inputs.every((path) => changedMs(join(TYPES, 'package.json')) > changedMs(path)))
   process.exit(0);
 
 installMissing();
@@ -52,6 +55,14 @@ for (const name of new Set(entries)) {
   writeFileSync(path, LIBRARIES + readFileSync(path, 'utf8'));
 }
 const seen = reachableDeclarations(DECLARED, entries);
+// An installation from git builds no tools, so this one is built here.
+const { build } = await import('esbuild');
+const outfile = join(DECLARED, 'shipped-comments.mjs');
+const bundling = { bundle: true, packages: 'external', platform: 'node', format: 'esm' };
+await build({ ...bundling, entryPoints: [join(API, 'shipped-comments.ts')], outfile });
+const { rewordDeclarations } = await import(pathToFileURL(outfile).href);
+const declared = (name) => join(DECLARED, name);
+rewordDeclarations(entries.map(declared), seen.map(declared));
 // The libraries are CommonJS, in a package of modules.
 writeFileSync(join(DECLARED, 'package.json'), '{ "type": "commonjs" }\n');
 // Browsers load `etcd-ts/web` as an ES module, which needs a declaration of that kind.

@@ -1,4 +1,5 @@
-// The descriptions on the API page: a declaration's doc comment, unless wording.yaml replaces it.
+// The descriptions on the API page and in the shipped types: a declaration's doc comment, unless
+// wording.yaml replaces it.
 
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

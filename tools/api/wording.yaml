@@ -1,5 +1,5 @@
-# Descriptions for docs/reference/API.md, where a declaration has no doc comment or one in the older
-# vocabulary (STYLE.md). An entry replaces the comment. A member is named by the type that declares it.
+# Descriptions for docs/reference/API.md and the shipped .d.ts files, where a declaration has no doc comment or one
+# in the older vocabulary (STYLE.md). An entry replaces the comment. A member is named by the type that declares it.
 # A new declaration gets a doc comment instead; when you rewrite a comment, delete its entry here.
 
 # Connecting
@@ -31,11 +31,13 @@ ClientPort.close: Cancels all calls and rejects new ones.
 CallPort.renewsToken: Whether the status rejects the auth token, so that the next call gets a new one.
 Account: A user and password, an external token that the client never renews, or a SASL login.
 Endpoint: A parsed endpoint.
+Endpoint.text: The endpoint as it was configured.
 TlsOptions: TLS settings. Pass PEM text, not file paths.
 TlsOptions.caPem: The CA certificates to trust instead of the default CAs.
 TlsOptions.certificatePem: The client certificate.
 TlsOptions.keyPem: The private key of the client certificate.
 TlsOptions.skipVerification: Accepts any server certificate, which is insecure.
+TlsOptions.serverName: The name that the server's certificate must have, instead of the endpoint's host.
 CoreScope: The API for keys, watches and leases, which the gRPC client and the web client share.
 Scope: The API for the keys under one prefix, from `client.within()`.
 Scope.election: The leader election with this name.
@@ -62,6 +64,7 @@ CallMessage: A message on `diagnostics_channel`. `etcd-ts:call:start` and `etcd-
 Key: A key. Text is sent as UTF-8.
 Value: A value. Text is stored as UTF-8.
 Keys: One key, all keys with a prefix, or the range that includes `from` and excludes `to`. An empty prefix matches all keys.
+KeyRange: A range as in etcd's requests. An empty `rangeEnd` selects only `key`, and `\0` all keys from `key` on.
 KeySpace: Adds the prefix of `within()` to keys. Applications do not need it.
 KeyValue: A key with its value and metadata.
 KeyValue.createRevision: The revision that created the key.
@@ -80,16 +83,21 @@ Kv.scan: Yields a range in batches, in key order and at one revision. It uses bo
 Kv.txn: Atomically runs `then` if all conditions are true, and otherwise `else`.
 ViewOptions: Selects the state that a read sees.
 ViewOptions.serializable: Reads the member's local state, which needs no quorum and may be stale.
+ViewOptions.revision: The revision to read at; the latest by default.
 ListOptions: The options of `list`. The revision bounds are inclusive, and do not affect `count`.
 ListOptions.limit: The maximum number of keys to return.
+ListOptions.keysOnly: Omits the values.
 List: The result of `list`.
 List.more: Whether `limit` truncated the result.
+List.count: The number of keys in the whole range, regardless of `limit`.
+List.revision: The store revision at the time of the read.
 PutOptions: The options of `put`.
 PutOptions.lease: Attaches the key to this lease, so that it is deleted when the lease expires.
 PutOptions.previous: Also returns the previous value.
 TtlOptions: An option of `kv.put` that transactions do not have.
 Put: The result of `put`.
 Put.previous: With the option `previous`, the replaced value, if the key existed.
+Put.revision: The revision of the write.
 DeleteOptions: The options of `kv.delete` and `del`.
 DeleteOptions.previous: Also returns the deleted keys and values.
 Deletion: The result of `kv.delete` and `del`.
@@ -112,10 +120,13 @@ list: A transaction operation that reads a range.
 put: A transaction operation that writes a key.
 del: A transaction operation that deletes a key or range.
 Stm: The view of the keys in one attempt of `client.stm()`. Writes are buffered until the function returns.
+Stm.get: Reads a key. A write of this attempt takes precedence over the store, and has revisions of 0.
 StmOptions: The options of `client.stm()`. Here, `timeoutMs` applies to each request.
 StmOptions.attemptsMax: The number of attempts before it fails with Aborted; 1,000 by default.
+StmOptions.isolation: The isolation level; `serializableSnapshot` by default.
 StmResult: The result of `client.stm()`.
 StmResult.result: The function's result in the attempt that committed.
+StmResult.revision: The revision of the commit, or of the reads if nothing was written.
 
 # Watches and caches
 Watch: The changes of a key or range, for `for await`. It resumes after a disconnect.
@@ -125,6 +136,7 @@ WatchOptions: The options of `client.watch()`.
 WatchOptions.fromRevision: The first revision to deliver. By default, the watch delivers only new changes.
 WatchOptions.previous: Includes the previous value in each event.
 WatchOptions.progress: Also delivers periodic empty batches with the current revision.
+WatchOptions.only: Delivers only puts, or only deletions.
 WatchBatch: The events of whole revisions.
 WatchBatch.revision: All events up to this revision have been delivered.
 WatchEvent: One change of one key.
@@ -149,6 +161,7 @@ Session.leave: Stops renewing the lease. Its keys and locks remain until it expi
 Session.signal: Aborts with an EtcdError when the lease may have expired, and on `close()` or `leave()`.
 SessionOptions: The options of `client.openSession()`.
 SessionOptions.ttlSeconds: The TTL of the session's lease; 60 by default.
+SessionOptions.lease: An existing lease to keep alive, instead of a new one.
 
 # Coordination
 Lock: A held lock or semaphore permit.
@@ -157,6 +170,7 @@ Lock.isHeld: A transaction condition that is true while the lock is held.
 Lock.key: The holder's key, with one character per byte.
 Lock.revision: A fencing token, which increases with each holder.
 Lock.unlock: Releases the lock. It is safe to call after the lock was lost.
+Lock.signal: Aborts when the lock may have been lost.
 LockOptions: The options for acquiring a lock. The wait has no deadline by default.
 LockOptions.session: The session that owns the lock. By default, the lock opens its own.
 ReadWriteLock: A lock for many readers or one writer, from `client.readWriteLock()`.
@@ -165,12 +179,14 @@ Election: A leader election, from `client.election()`.
 Election.campaign: Waits until this session is the leader, and publishes `value`.
 Election.leader: The leader's key and value, or undefined if there is no leader.
 Election.observeResponses: Like `observe`, with raw Range responses.
+Election.observe: Yields the current leader, and then each change of the leader or its value.
 Leadership: A won election, from `election.campaign()`.
 Leadership.isHeld: A transaction condition that is true while this candidate leads.
 Leadership.key: The leader's key, with one character per byte.
 Leadership.proclaim: "Changes the leader's value. Fails with `election: not leader` if the leadership was lost."
 Leadership.resign: Gives up the leadership. It is safe to call after the leadership was lost.
 Leadership.revision: A fencing token, which increases with each leader.
+Leadership.signal: Aborts when the leadership may have been lost.
 BarrierParticipant: A participant that has entered a `DoubleBarrier`.
 Queue: A first-in, first-out queue that delivers each item at most once. `dequeue` waits for an item, and `tryDequeue` does not.
 PriorityQueue: A `Queue` with priorities from 0 to 65,535.
@@ -231,6 +247,7 @@ Etcd.restart: Stops the member if it runs, and starts it with the same addresses
 Etcd.resume: Ends a freeze.
 Etcd.stop: Drains requests and closes all ports and files. It is safe to call again.
 Etcd.unref: Lets the process exit while the member runs.
+Etcd.advanceTime: Advances the time of all leases by `ms`, and resolves once those that expired are revoked. The member must be the leader.
 EtcdCluster: An embedded cluster.
 EtcdCluster.client: A client of all members, over the network.
 EtcdCluster.leader: Waits for a leader that reaches a majority. Rejects if the injected faults leave no majority.
@@ -282,16 +299,24 @@ raft/RaftOptions.leaseReads: Serves reads from the leader's lease. It needs `che
 raft/RaftOptions.log: The durable log, filled with the stored state after a restart.
 raft/RaftOptions.preVote: Polls the peers before incrementing the term (Raft thesis §9.6).
 raft/RaftOptions.trustsOneVoter: For compatibility tests. Serves reads at once if there is one voter, as Go's leader does.
+raft/RaftOptions.applied: The last index that is already applied. 0 selects the index of the log's snapshot.
 raft/RaftRandom: The source of randomness for election timeouts.
+raft/RaftRandom.below: Returns an integer in [0, limit).
 raft/Ready: The work that has arisen since the previous `ready()`.
+raft/Ready.softState: Present only if it changed.
 raft/ReadState: The result of `readIndex`. Serve the read once `index` is applied.
+raft/ReadState.context: The context that was passed to `readIndex`.
 raft/Role: A node's role in its current term.
 raft/SoftState: The leader and this node's role. They need not be persisted.
 raft/StorageAppend: State to persist before you call `raft.appended()`.
 raft/StorageAppend.commitsConfChange: The append commits a membership change. Sync it before you apply the change or announce its commit, or the node may restart with an outdated membership.
 raft/StorageAppend.mustSync: Whether the write needs a sync, because it has entries, a new term or a vote.
 raft/StorageAppend.responses: The `messages` and those addressed to this node, in order.
+raft/StorageAppend.sequence: Counts from 1. Appends must become durable in this order.
+raft/StorageAppend.hardState: Present only if it changed.
+raft/StorageAppend.snapshot: A snapshot from the leader, which replaces the log up to its index.
 raft/StorageApply: Committed entries to apply before you call `raft.applied()`.
+raft/StorageApply.sequence: Counts from 1. Batches must be applied in this order.
 raft/BootstrapPeer: An initial member. `context` is application data for its membership entry.
 raft/Configuration: The voters and learners.
 raft/LogLine: Receives the node's log messages.
@@ -301,15 +326,19 @@ raft/StepRefusal: One of the `StepRefusals`.
 raft/StepRefusals: The reasons for which `step` rejects a message, with the texts of Go's Raft library.
 raft/LogSlice: Log entries, which must not be modified. `compacted` means that they are gone, and `not-now` that they are being read from disk.
 raft/StableLog: The node's view of its durable log.
+raft/StableLog.snapshot: The latest snapshot, or undefined if it is temporarily unavailable.
 raft/MemoryStableLog: A `StableLog` in memory. Your application persists the data, and restores it after a restart.
 raft/MemoryStableLog.append: Appends entries, and replaces any from the first new index on.
 raft/MemoryStableLog.applySnapshot: Replaces the log with a leader's snapshot.
 raft/MemoryStableLog.compact: Discards the entries up to and including `index`.
 raft/MemoryStableLog.createSnapshot: Records a local snapshot at an applied index.
 raft/MemoryStableLog.restore: Loads the persisted state after a restart.
+raft/MemoryStableLog.residentFirstIndex: The first index that is in memory.
 raft/MemoryStableLogOptions: The options of `new MemoryStableLog()`. Without any, all entries stay in memory until you compact them.
 raft/MemoryStableLogOptions.onLoaded: Called when evicted entries have been read back. Call `raft.logLoaded()` then.
 raft/MemoryStableLogOptions.readOlder: Reads back entries that were evicted from memory.
+raft/MemoryStableLogOptions.entriesBytesMax: The memory limit for entries, including overhead. It applies only with `readOlder`.
+raft/MemoryStableLogOptions.snapshot: Supplies the snapshot for a MsgSnap instead of the stored one. It returns undefined if none is available yet.
 raft/ReadOlder: Reads a prefix of the entries in [from, end), and calls `done` asynchronously. An empty result means that they were compacted meanwhile.
 raft/Progress: The leader's record of one member's replication. Only the Raft node should change it.
 raft/Progress.appendsPaused: No append is sent until the member responds to an append or a heartbeat.
@@ -322,6 +351,11 @@ raft/Progress.next: The first index of the next append.
 raft/Progress.pendingSnapshot: The index of the snapshot in flight, or 0.
 raft/Progress.recentActive: Whether the member has responded since the last quorum check.
 raft/Progress.sentEntries: Records that an append was sent.
+raft/Progress.match: The last index that is known to be in the member's log.
+raft/Progress.sentCommit: The highest commit index that was sent to the member.
+raft/Progress.copy: A copy for a configuration change to modify. It shares the record of the messages in flight.
+raft/Progress.becomeReplicate: Starts streaming appends without waiting for responses, once the last matching entry is known.
+raft/Progress.becomeSnapshot: Pauses appends until the member has received a snapshot.
 raft/ProgressState: Whether the leader probes a member's log, streams entries to it, or sends it a snapshot.
 raft/mayBePassedOn: Whether a message of this type may be forwarded by a member other than its sender.
 raft/peerMessageComplaint: Validates a message from the network. Returns an error text, or undefined if it may be passed to `step`.
