@@ -13,7 +13,6 @@ const SLOW_TESTS = new Set([
   'src/wire/http2/hostile',
   'test/e2e/bad-input/abuse',
   'test/e2e/storage/backup',
-  'test/e2e/storage/backup-advice',
   'test/e2e/storage/bad-database',
   'test/e2e/bad-input/bad-gateway',
   'test/e2e/bad-input/bad-http',
@@ -82,10 +81,6 @@ const SLOW_TESTS = new Set([
 const EXTENDED_TESTS = new Set([
   'test/big/big-things',
   'test/big/small-heap',
-  'test/clusters/advice-data',
-  'test/clusters/advice-hosts',
-  'test/clusters/advice-quorum',
-  'test/clusters/advice-space',
   'test/e2e/bad-input/request-costs',
   'test/e2e/programs/every-command',
   'test/interop/clients/client-suite',

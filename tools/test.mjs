@@ -170,7 +170,7 @@ const BUDGETED_SIZES = {
 /** Interop tests that build and install, and that no timer disturbs. They fill the computing lane. */
 const isPackaging = (file) => /(package-sources|package-types|standalone)\.test\.js$/.test(file);
 
-const hasProcesses = (file) => /(drill|real-site|restored-with-go)\.test\.js$/.test(file);
+const hasProcesses = (file) => /[\\/]real[\\/]|(drill|restored-with-go)\.test\.js$/.test(file);
 
 function slowSuites() {
   const interop = testFiles('test/interop');

@@ -2,6 +2,7 @@
 // under "Run the printed commands".
 
 import type { Finding } from '../../../src/client/admin/doctor/facts.js';
+import { outputOf } from '../../harness/program-output.js';
 import { read } from '../checks/traffic.js';
 import { Violated } from '../violation.js';
 import {
@@ -26,8 +27,15 @@ export interface Diagnosis {
   readonly problems: readonly Finding[];
 }
 
-export async function runDoctor(world: World): Promise<Diagnosis> {
-  const args = connected(world, ['doctor', '-w', 'json']);
+/** Makes the operator also run the commands that a seed skips, because they change nothing that it checks. */
+export interface Verbatim {
+  readonly onOutput: (stdout: string) => void;
+  /** Bash runs a line that has one of these, with its value. Needs a real site. */
+  readonly placeholders?: Readonly<Record<string, string>>;
+}
+
+export async function runDoctor(world: World, flags: readonly string[] = []): Promise<Diagnosis> {
+  const args = connected(world, ['doctor', '-w', 'json', ...flags]);
   const process = launch(world, { machine: world.admin, program: 'etcdctl', args });
   await finish(world, process);
   const report = process.stdout.startsWith('{') ? JSON.parse(process.stdout) : { findings: [] };
@@ -43,29 +51,35 @@ export function marginOf({ findings }: Diagnosis): number {
   return Number(counts.find((count) => count !== undefined) ?? 0);
 }
 
-/** The commands of a finding, without those that only display something. */
-export async function actionsOf(world: World, finding: Finding): Promise<Action[]> {
+/** The commands of a finding. By default, without those that only display something. */
+export async function actionsOf(
+  world: World,
+  finding: Finding,
+  verbatim?: Verbatim,
+): Promise<Action[]> {
   const named = world.members.find(({ id }) => id === finding.member)?.host;
   if (named?.isRunning) {
     // Continuing from this member, or from a backup that is ahead of it, must keep what it has.
     const view = await read(world, named, { serializable: true });
     if (view) named.directory = { ...named.directory, data: view.data };
   }
-  return (finding.commands ?? []).flatMap((line) => parseCommand(world, line));
+  return (finding.commands ?? []).flatMap((line) => parseCommand(world, line, verbatim));
 }
 
-function parseCommand(world: World, line: string): Action[] {
+function parseCommand(world: World, line: string, verbatim?: Verbatim): Action[] {
   const [command, comment = ''] = line.split('  # ');
   const host = hostOf(world, comment);
   if (host === undefined) return [];
-  const [program, ...args] = fillPlaceholders(world, host, command)
-    .split(' ')
-    .map((word) => word.replace(/^'(.*)'$/, '$1'))
-    .flatMap((word, at, words) => {
+  const filled = command.replace(/\b[A-Z_]+\b/g, (word) => verbatim?.placeholders?.[word] ?? word);
+  if (filled !== command)
+    return [{ kind: 'script', host, run: () => runBash(world, host, filled) }];
+  const [program, ...args] = wordsOf(fillPlaceholders(world, host, command)).flatMap(
+    (word, at, words) => {
       if (word === 'DATA_DIR' && words[at - 1] === '--data-dir') return host.place.slice(1);
       return [word];
-    });
-  if (/^etcdctl (doctor|member list|endpoint status)/.test(command)) return [];
+    },
+  );
+  if (!verbatim && /^etcdctl (doctor|member list|endpoint status)/.test(command)) return [];
   // The drill slows no disk, but a busy host does. I/O priority changes nothing that the rules check.
   if (program === 'ionice') return [];
   if (command === 'systemctl start etcd') return [start(host, { isBackground: true })];
@@ -76,14 +90,36 @@ function parseCommand(world: World, line: string): Action[] {
   if (program === 'rm')
     return [{ kind: 'delete', host, path: args[1].replace('DATA_DIR', host.dataDir) }];
   if (program === 'sleep') return [sleep(host, Number(args[0]))];
-  if (program === 'etcdctl') return [etcdctl(host, args)];
+  const how = verbatim && { onSuccess: verbatim.onOutput };
+  if (program === 'etcdctl') return [etcdctl(host, args, how)];
   if (program === 'etcdutl' && args[1] === 'restore') {
     const { data } = host.directory;
     return [restoration(world)(host, args, () => data)];
   }
-  if (program === 'etcdutl') return [etcdutl(host, args)];
+  if (program === 'etcdutl') return [etcdutl(host, args, how)];
   if (program === 'etcd') return [startWith(world, host, args)];
   const detail = `the drill cannot run doctor's command: ${line}`;
+  throw new Violated({ rule: 3, kind: 'no advice', detail, hosts: [] });
+}
+
+function runBash(world: World, host: Host, command: string): void {
+  world.record(host, command);
+  outputOf('bash', ['--norc', '-c', command], { cwd: host.machine.home });
+}
+
+/** Splits at spaces, and removes single quotes and backslashes as a shell does. */
+function wordsOf(command: string): string[] {
+  const words = command.match(/(?:'[^']*'|\\.|[^ ])+/g) ?? [];
+  return words.map((word) =>
+    word.replace(
+      /'([^']*)'|\\(.)|'/g,
+      (_, quoted, escaped) => quoted ?? escaped ?? unclosed(command),
+    ),
+  );
+}
+
+function unclosed(command: string): never {
+  const detail = `doctor's command has an unclosed quote: ${command}`;
   throw new Violated({ rule: 3, kind: 'no advice', detail, hosts: [] });
 }
 

@@ -50,7 +50,7 @@ async function configure(world: World): Promise<void> {
   await createCertificates(world);
 }
 
-async function startInitialMembers(world: World, hosts: readonly Host[]): Promise<void> {
+export async function startInitialMembers(world: World, hosts: readonly Host[]): Promise<void> {
   const cluster = world.initialCluster(hosts);
   for (const host of hosts) {
     host.directory = { ...host.directory, origin: world.origin };

@@ -73,7 +73,10 @@ export interface Fault {
   readonly effect: 'EIO' | 'ENOSPC' | 'kill';
 }
 
+export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
+
 export interface Process {
+  readonly pid: number;
   /** So far. The log of `etcd` is on `stderr`, as JSON lines. */
   readonly stdout: string;
   readonly stderr: string;
@@ -82,5 +85,5 @@ export interface Process {
   readonly exited: Promise<number>;
   /** Whether the launch's fault has struck. */
   readonly hasFaulted: boolean;
-  kill(signal: 'SIGTERM' | 'SIGKILL'): void;
+  kill(signal: Signal): void;
 }

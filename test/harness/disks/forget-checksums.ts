@@ -1,10 +1,14 @@
 // Makes edited bytes look like damage from before the page checksums, which other checks must find.
 
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 
 /** Zeroes the stamps of both meta pages, as two commits by Go etcd would. */
+export function clearChecksums(database: Uint8Array): void {
+  for (const page of [0, 4096]) database.fill(0, page + 128, page + 512);
+}
+
 export function forgetChecksums(databasePath: string): void {
-  const fd = openSync(databasePath, 'r+');
-  for (const page of [0, 4096]) writeSync(fd, new Uint8Array(384), 0, 384, page + 128);
-  closeSync(fd);
+  const database = readFileSync(databasePath);
+  clearChecksums(database);
+  writeFileSync(databasePath, database);
 }

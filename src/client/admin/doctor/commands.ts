@@ -1,5 +1,5 @@
 // The command lines of findings. A line that must run on a member's host ends in a comment that
-// names the member. test/harness/operator.ts runs them as printed.
+// names the member. test/drill/operator/doctor.ts runs them as printed.
 
 import { type MemberFacts, stalledParts } from './facts.js';
 import { shellWord } from './wording.js';

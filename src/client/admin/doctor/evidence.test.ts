@@ -1,4 +1,4 @@
-// Destructive advice needs evidence. test/clusters/advice-*.test.ts follow the advice on processes.
+// Destructive advice needs evidence. The tests of test/drill/findings follow the advice.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -20,9 +20,9 @@ const URL_FLAGS = ['--listen-client-urls', '--listen-peer-urls', '--advertise-cl
 export class Programs {
   private readonly commands = new Map<Release, Commands>();
 
-  constructor(releases: readonly Release[]) {
+  constructor(releases: readonly Release[], goServer?: string) {
     for (const release of releases) {
-      const commands = commandsOf(release);
+      const commands = commandsOf(release, goServer);
       if (commands !== undefined) this.commands.set(release, commands);
     }
   }
@@ -68,10 +68,10 @@ function hasFlag(args: readonly string[], flag: string): boolean {
   return args.some((arg) => arg === flag || arg.startsWith(`${flag}=`));
 }
 
-function commandsOf(release: Release): Commands | undefined {
+function commandsOf(release: Release, goServer?: string): Commands | undefined {
   if (release === 'go') {
     const go = findOracles();
-    return go && { etcd: [go.etcd], etcdctl: [go.etcdctl], etcdutl: [go.etcdutl] };
+    return go && { etcd: [goServer ?? go.etcd], etcdctl: [go.etcdctl], etcdutl: [go.etcdutl] };
   }
   const checkout = release === 'current' ? ROOT : previousRelease();
   if (checkout === undefined) return undefined;

@@ -2,7 +2,7 @@
 
 import { type ChildProcessWithoutNullStreams, type SpawnOptions, spawn } from 'node:child_process';
 import { constants } from 'node:os';
-import type { Process } from '../site.js';
+import type { Process, Signal } from '../site.js';
 import type { FaultTracer } from './fault-tracer.js';
 
 const TRACE_POLL_MS = 5;
@@ -37,12 +37,16 @@ export class RealProcess implements Process {
     if (tracer !== undefined) this.pollTrace();
   }
 
+  get pid(): number {
+    return this.child.pid;
+  }
+
   get hasFaulted(): boolean {
     if (this.exitCode === undefined) this.readTrace();
     return this.hasStruck;
   }
 
-  kill(signal: 'SIGTERM' | 'SIGKILL'): void {
+  kill(signal: Signal): void {
     if (this.exitCode === undefined) this.readTrace();
     this.child.kill(signal);
   }

@@ -18,11 +18,15 @@ import { SiteStorage } from './site-storage.js';
 /** Each machine has two of the network's 254 addresses. */
 const MACHINES_MAX = 127;
 
-/** `releases` limits the programs on offer. Each is built at its first use in a checkout. */
+/**
+ * `releases` limits the programs on offer. Each is built at its first use in a checkout.
+ * `goServer` is the executable of another version of Go etcd.
+ */
 export async function realSite(
   releases: readonly Release[] = ['current', '0.4.0', 'go'],
+  goServer?: string,
 ): Promise<Site> {
-  return new RealSite(new Programs(releases), [await freePort(), await freePort()]);
+  return new RealSite(new Programs(releases, goServer), [await freePort(), await freePort()]);
 }
 
 class RealSite implements Site {

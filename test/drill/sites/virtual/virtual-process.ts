@@ -16,7 +16,7 @@ import {
 import type { SimBucket } from '../../../../src/sim/world/sim-bucket.js';
 import { SimHost } from '../../../../src/sim/world/sim-host.js';
 import { EventKind, type EventKindCode } from '../../../../src/sim/world/world.js';
-import type { Launch, Process } from '../site.js';
+import type { Launch, Process, Signal } from '../site.js';
 import { nodeProcessOf } from './node-process.js';
 import { type PortTable, Sockets, type Stack } from './port-table.js';
 import { ProcessDisk } from './process-disk.js';
@@ -44,8 +44,27 @@ export interface ProcessOptions {
 /** Marks its process as running during each event. */
 class Thread extends SimHost {
   onEvent: () => void = () => undefined;
+  /** The events that have arrived since a SIGSTOP. */
+  private held: [EventKindCode, () => void][] | undefined;
+
+  suspend(): void {
+    this.held ??= [];
+  }
+
+  resume(): void {
+    // The script continues in an event of its own, so these must not run inside it.
+    this.world.after(0, () => {
+      const { held = [] } = this;
+      this.held = undefined;
+      for (const [kind, run] of held) this.deliver(kind, run);
+    });
+  }
 
   override deliver(kind: EventKindCode, run: () => void): void {
+    if (this.held !== undefined) {
+      this.held.push([kind, run]);
+      return;
+    }
     super.deliver(kind, () => {
       this.onEvent();
       run();
@@ -60,7 +79,8 @@ export class VirtualProcess implements Process {
   hasFaulted = false;
   readonly exited: Promise<number>;
   readonly options: ProcessOptions;
-  readonly thread: SimHost;
+  readonly thread: Thread;
+  readonly pid: number;
   /** For the program's direct uses of node:fs. */
   readonly disk: ProcessDisk;
   /** The program's `process`. */
@@ -74,6 +94,7 @@ export class VirtualProcess implements Process {
     const { scheduler, volume, pid, main } = options;
     const { world } = scheduler;
     this.options = options;
+    this.pid = pid;
     this.exited = new Promise((resolve) => {
       this.resolveExited = resolve;
     });
@@ -99,8 +120,10 @@ export class VirtualProcess implements Process {
     thread.schedule(EventKind.boot, world.streams.process.between(...LOAD_US), main);
   }
 
-  kill(signal: 'SIGTERM' | 'SIGKILL'): void {
+  kill(signal: Signal): void {
     if (signal === 'SIGKILL') this.end(exitCodeOf(signal));
+    else if (signal === 'SIGSTOP') this.thread.suspend();
+    else if (signal === 'SIGCONT') this.thread.resume();
     else this.thread.schedule(EventKind.world, 1, () => this.raise(signal));
   }
 
