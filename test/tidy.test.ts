@@ -42,6 +42,8 @@ test('a file that breaks a rule is named with the rule', () => {
   put('src/server/leases/fine.ts', "// Head.\nimport '../state/early.js';\n");
   put('src/client/calls/low.ts', "// Head.\nimport '../recipes/high.js';\n");
   put('test/e2e/a.test.ts', "// Head.\nimport '../interop/b.js';\nimport '../harness/fine.js';\n");
+  put('src/lease/probe.ts', '// Head.\nexport const probe = 1;\n');
+  put('src/lease/probe.test.ts', "// Head.\nimport { probe } from './probe.js';\n");
   put('src/raft/io.ts', "import 'fs';\nimport 'yaml';\nrequire('os');\n");
   put('src/console/io.ts', "import 'fs/promises';\n");
   put('src/format/io.ts', "// Head.\nimport 'yaml';\nimport 'node:fs';\n");
@@ -72,6 +74,7 @@ test('a file that breaks a rule is named with the rule', () => {
     'src/server/state/early.ts: imports src/server/boot/late.ts: not an earlier server folder',
     'src/client/calls/low.ts: imports src/client/recipes/high.ts: not an earlier client folder',
     'test/e2e/a.test.ts: imports test/interop/b.ts: shared test code belongs in test/harness',
+    'src/lease/probe.ts: only tests use probe',
     'src/raft/io.ts: imports fs',
     'src/raft/io.ts: imports yaml',
     'src/raft/io.ts: uses require',

@@ -1,16 +1,26 @@
-// Finds exports that no file imports, for tidy.ts.
+// Finds exports that no file imports, or that only tests use, for tidy.ts.
 
 import ts from 'typescript-api';
 
 export interface FileLinks {
   /** Functions, classes and constants; types may be exported for whoever reads a signature. */
   readonly exports: readonly string[];
+  /** The exports that their own file does not use. */
+  readonly onlyExported: readonly string[];
+  /** The targets of `import()`, which may use any of their exports. */
+  readonly loaded: readonly string[];
   /** `file#name` of everything imported by name; `file#*` for all of it. */
   readonly uses: readonly string[];
 }
 
 /** Rooms on top of all others: who imports their exports may not be written yet. */
 const TOP_ROOMS = /^src\/(cli|sim|proxy)\//;
+
+const TEST_CODE = /^(test|src\/sim)\/|\.test\.ts$/;
+/** Generated code, and the package's entry points. */
+const PUBLIC = /^src\/(wire\/gen\/.*|client\/client|client\/web\/web|embed\/etcd|raft\/raft)\.ts$/;
+/** It belongs in test/doubles. */
+const NOT_YET_MOVED = 'src/host/memory/virtual-time.ts';
 
 export function linksOf(source: ts.SourceFile, resolve: (target: string) => string): FileLinks {
   const exports: string[] = [];
@@ -21,7 +31,19 @@ export function linksOf(source: ts.SourceFile, resolve: (target: string) => stri
       uses.push(...usesOf(statement, resolve));
     }
   }
-  return { exports, uses };
+  const counts = new Map<string, number>();
+  const loaded: string[] = [];
+  const visit = (node: ts.Node): void => {
+    if (ts.isIdentifier(node)) counts.set(node.text, (counts.get(node.text) ?? 0) + 1);
+    if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
+      const [target] = node.arguments;
+      if (ts.isStringLiteralLike(target)) loaded.push(resolve(target.text));
+    }
+    ts.forEachChild(node, visit);
+  };
+  visit(source);
+  const onlyExported = exports.filter((name) => counts.get(name) === 1);
+  return { exports, onlyExported, loaded, uses };
 }
 
 function isExported(statement: ts.Statement): boolean {
@@ -63,4 +85,20 @@ export function unusedExports(files: ReadonlyMap<string, FileLinks>): string[] {
     }
   }
   return complaints;
+}
+
+/** Exports of src/ that only tests and the simulator use. */
+export function testOnlyExports(files: ReadonlyMap<string, FileLinks>): string[] {
+  const [byTests, byOthers] = [new Set<string>(), new Set<string>()];
+  for (const [path, { uses, loaded }] of files) {
+    const users = TEST_CODE.test(path) ? byTests : byOthers;
+    for (const use of [...uses, ...loaded.map((target) => `${target}#*`)]) users.add(use);
+  }
+  return [...files].flatMap(([path, { onlyExported }]) => {
+    if (!path.startsWith('src/') || TEST_CODE.test(path) || PUBLIC.test(path)) return [];
+    if (path === NOT_YET_MOVED || byOthers.has(`${path}#*`)) return [];
+    return onlyExported
+      .filter((name) => byTests.has(`${path}#${name}`) && !byOthers.has(`${path}#${name}`))
+      .map((name) => `${path}: only tests use ${name}; delete it, or move it to the tests`);
+  });
 }

@@ -8,7 +8,7 @@ import { isBuiltin } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import ts from 'typescript-api';
-import { type FileLinks, linksOf, unusedExports } from './tidy-links.js';
+import { type FileLinks, linksOf, testOnlyExports, unusedExports } from './tidy-links.js';
 import { importOrderViolations } from './tidy-cycles.js';
 import { crowdedFolders, suiteImports } from './tidy-layout.js';
 import { testViolation } from './testing/tidy-tests.js';
@@ -96,7 +96,8 @@ export function tidy(root: string): TidyResult {
   complaints.push(
     ...importOrderViolations(new Map(files.map(({ path, imports }) => [path, imports]))),
   );
-  complaints.push(...unusedExports(new Map(files.map(({ path, links }) => [path, links]))));
+  const links = new Map(files.map((file) => [file.path, file.links]));
+  complaints.push(...unusedExports(links), ...testOnlyExports(links));
   return { files, complaints };
 }
 

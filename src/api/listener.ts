@@ -17,7 +17,7 @@ import {
 } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import type { Registry } from '../base/metrics.js';
-import { type Address, type Host, NetworkError, type TimerHandle } from '../host/host.js';
+import { type Host, NetworkError, type TimerHandle } from '../host/host.js';
 import { bindError } from '../rpc/bind-error.js';
 import { CallMetrics } from '../rpc/grpc/call-metrics.js';
 import type { StartSpan } from '../rpc/call-trace.js';
@@ -317,14 +317,6 @@ export class Listener {
   private endHold(): HttpExchange[] {
     this.holdTimer?.cancel();
     return this.hold?.take() ?? [];
-  }
-
-  clientAddresses(): readonly Address[] {
-    return this.clientPorts.map((port) => port.address);
-  }
-
-  peerAddresses(): readonly Address[] {
-    return this.peerPorts.map((port) => port.address);
   }
 
   /**

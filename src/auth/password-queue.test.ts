@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EtcdError, Errors } from '../base/errors.js';
 import { PASSWORDS_WAITING_MAX } from '../base/limits.js';
-import { createMemoryPasswords } from '../host/memory/memory-passwords.js';
+import { createMemoryPasswords } from '../sim/world/memory-passwords.js';
 import { createNodeCrypto } from '../host/node/node-crypto.js';
 import { VirtualTime } from '../host/memory/virtual-time.js';
 import { PasswordQueue } from './password-queue.js';

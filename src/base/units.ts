@@ -17,8 +17,6 @@ export type Index = Counter<'Index'>;
 export type Term = Counter<'Term'>;
 /** Main revision of the store: 1 when empty, +1 per writing transaction. */
 export type Revision = Counter<'Revision'>;
-/** Number of changes of a key within its generation, from 1. */
-export type Version = Counter<'Version'>;
 
 /** Unsigned 64 bits; 0n is "nobody". */
 export type MemberId = Identity<'MemberId'>;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/log.js';
-import { MemoryNetwork } from '../host/memory/memory-network.js';
+import { MemoryNetwork } from '../../test/doubles/memory-network.js';
 import { VirtualTime } from '../host/memory/virtual-time.js';
 import { initialClusterText } from './initial-cluster.js';
 import { foundersFromSrv, type SrvQuestion } from './srv-founders.js';

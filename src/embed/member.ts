@@ -13,7 +13,7 @@ import type { Registry } from '../base/metrics.js';
 import { Listener, type ListenerOptions } from '../api/listener.js';
 import { sampleState } from '../api/http/state-metrics.js';
 import { requestTimeoutMs } from '../config/member-options.js';
-import type { Address, Host } from '../host/host.js';
+import type { Host } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';
 import type { Booted } from '../server/boot/boot.js';
 import { damageAdvice } from '../server/repair/advice.js';
@@ -224,14 +224,6 @@ export class Member {
   /** undefined before the data directory is open. */
   get server(): Server | undefined {
     return this.startedServer;
-  }
-
-  clientAddresses(): readonly Address[] {
-    return this.listener.clientAddresses();
-  }
-
-  peerAddresses(): readonly Address[] {
-    return this.listener.peerAddresses();
   }
 
   /** Returns the error message for an invalid URL or key file. */

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createBorder } from './node/border.js';
 import type { Passwords } from './host.js';
-import { createMemoryPasswords } from './memory/memory-passwords.js';
+import { createMemoryPasswords } from '../sim/world/memory-passwords.js';
 import { createNodeCrypto } from './node/node-crypto.js';
 import { createNodePasswords } from './node/node-passwords.js';
 

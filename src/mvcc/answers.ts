@@ -44,7 +44,6 @@ export interface DeleteResult {
   readonly deleted: number;
   /** Encoded `prev_kvs` fields (number 3), if asked for. */
   readonly prevKvs: readonly Uint8Array[];
-  readonly prevKvsCount: number;
   readonly prevKvsBytes: number;
 }
 

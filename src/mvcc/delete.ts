@@ -73,7 +73,6 @@ export class DeleteWork implements Work {
       revision: this.writer.revision(),
       deleted: this.deleted,
       prevKvs: previous?.kvs ?? [],
-      prevKvsCount: previous?.kvsCount ?? 0,
       prevKvsBytes: previous?.kvsBytes ?? 0,
     };
   }
@@ -112,7 +111,6 @@ export class DeleteKeysWork implements Work {
       revision: this.writer.revision(),
       deleted: this.keys.length,
       prevKvs: [],
-      prevKvsCount: 0,
       prevKvsBytes: 0,
     };
   }

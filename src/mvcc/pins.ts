@@ -41,10 +41,6 @@ export class Pins {
     return pin;
   }
 
-  count(): number {
-    return this.held.size;
-  }
-
   /** Whether a pass at `revision` would take something from a reader. */
   isBlocked(revision: Revision): boolean {
     for (const pin of this.held) if (pin.revision < revision) return true;

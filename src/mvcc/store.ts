@@ -203,11 +203,6 @@ export class Store {
     return walk.counted;
   }
 
-  /** A write that takes several turns is under way: the next one must wait for its `done`. */
-  get isWriting(): boolean {
-    return this.writer !== undefined;
-  }
-
   /** A compaction has yet to free its pages. */
   get isCompacting(): boolean {
     return this.compactions.isBusy;

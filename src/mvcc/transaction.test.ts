@@ -184,7 +184,6 @@ test('txn: 40,000 keys are deleted in slices while others read before it', () =>
   );
   let reads = 0;
   while (result === undefined) {
-    assert.equal(w.store.isWriting, true);
     assert.equal(w.store.currentRevision, before);
     const answer = ok(w.range('k77', '', {}));
     assert.deepEqual([answer.kvsCount, answer.revision], [1, before]);
@@ -214,7 +213,7 @@ test('txn: a crash in the middle of a long one leaves nothing of it', () => {
   w.commit();
   const order: string[] = [];
   w.store.deleteRange(newDeleteRangeRequest({ key: 'k', rangeEnd: 'l' }), () => order.push('done'));
-  assert.equal(w.store.isWriting, true);
+  assert.deepEqual(order, []);
   w.backend.commit(() => order.push('durable'));
   w.restart();
   assert.equal(order.length, 0);

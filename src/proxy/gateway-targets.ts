@@ -95,10 +95,6 @@ export class GatewayTargets {
     target.retry ??= host.timers.after(retryDelayMs, () => this.probe(target));
   }
 
-  close(): void {
-    for (const target of this.targets) target.retry?.cancel();
-  }
-
   private probe(target: Target): void {
     target.retry = undefined;
     const { host, port } = target.endpoint;

@@ -10,7 +10,7 @@ import {
 } from '../base/limits.js';
 import { loggerTo } from '../base/log.js';
 import type { Connection, Listener, Network } from '../host/host.js';
-import { MemoryNetwork } from '../host/memory/memory-network.js';
+import { MemoryNetwork } from '../../test/doubles/memory-network.js';
 import { VirtualTime } from '../host/memory/virtual-time.js';
 import type { GatewayEndpoint } from './gateway-targets.js';
 import { TcpGateway } from './tcp-gateway.js';

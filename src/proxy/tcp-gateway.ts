@@ -10,7 +10,7 @@ import {
   CONNECTIONS_RESERVED,
   GATEWAY_PATIENCE_MS,
 } from '../base/limits.js';
-import type { Address, Connection, Host, Listener, NetworkError } from '../host/host.js';
+import type { Address, Connection, Host, NetworkError } from '../host/host.js';
 import {
   type GatewayEndpoint,
   GatewayTargets,
@@ -32,7 +32,6 @@ export class TcpGateway {
   private readonly clientsMax: number;
   private clients = 0;
   private isFull = false;
-  private listener: Listener | undefined = undefined;
 
   constructor(ports: GatewayPorts, endpoints: readonly GatewayEndpoint[]) {
     this.ports = ports;
@@ -47,7 +46,6 @@ export class TcpGateway {
       address,
       (client) => this.accept(client),
       (error, listener) => {
-        this.listener = listener;
         if (listener !== undefined) {
           const { address: bound } = listener;
           log.info('ready to proxy client requests', {
@@ -58,12 +56,6 @@ export class TcpGateway {
         done(error);
       },
     );
-  }
-
-  /** Takes no new clients; those that are here go on. */
-  close(): void {
-    this.listener?.close();
-    this.targets.close();
   }
 
   private accept(client: Connection): void {

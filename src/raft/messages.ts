@@ -89,10 +89,6 @@ export function kindName(kind: number): string {
   return MessageTypeDescription.values[kind]?.name ?? String(kind);
 }
 
-export function kindOf(name: string): number | undefined {
-  return MessageTypeDescription.values.find((value) => value.name === name)?.number;
-}
-
 export function isLocalKind(kind: number): boolean {
   return LOCAL_KINDS.has(kind);
 }

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Connection } from '../host/host.js';
-import { MemoryNetwork } from '../host/memory/memory-network.js';
+import { MemoryNetwork } from '../../test/doubles/memory-network.js';
 import { VirtualTime } from '../host/memory/virtual-time.js';
 import { endConnection } from './last-word.js';
 

@@ -22,7 +22,7 @@ import { GrpcMethods } from '../rpc/server-call.js';
 import { type Booted, boot } from '../server/boot/boot.js';
 import type { MemberOptions } from '../config/member-options.js';
 import { newMemberMetrics } from '../server/metrics/metrics.js';
-import { askNobody, connectNobody } from '../server/consensus/peers.js';
+import { askNobody, connectNobody } from './world/no-peers.js';
 import { Server } from '../server/server.js';
 import { decodeWatchResponse } from '../wire/gen/etcdserverpb.js';
 import { checkCheckpoint } from './checkers/checkpoint-checker.js';

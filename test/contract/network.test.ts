@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createBorder } from '../../src/host/node/border.js';
-import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { MemoryNetwork } from '../doubles/memory-network.js';
 import { createNodeNetwork } from '../../src/host/node/node-network.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { type NetworkUnderTest, networkContract } from './network.js';

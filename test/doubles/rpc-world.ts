@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import type { Connection, TlsClientOptions } from '../../src/host/host.js';
-import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { MemoryNetwork } from './memory-network.js';
 import { nodeCompression } from '../../src/host/node/node-compression.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';
 import { GrpcChannel, type ChannelOptions } from '../../src/rpc/grpc/grpc-channel.js';

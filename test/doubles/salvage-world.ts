@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../src/base/bytes.js';
 import { silentLogger as logger } from '../../src/base/log.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
-import { createMemoryPasswords } from '../../src/host/memory/memory-passwords.js';
+import { createMemoryPasswords } from '../../src/sim/world/memory-passwords.js';
 import { createNodeHost } from '../../src/host/node/node-host.js';
 import { surveyDirectory } from '../../src/restore/salvage/directory-survey.js';
 import { applyEntries, createDatabase } from '../../src/restore/salvage/new-database.js';

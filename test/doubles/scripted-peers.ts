@@ -8,7 +8,7 @@ import { memberJson } from '../../src/cluster/member-record.js';
 import { Membership } from '../../src/cluster/membership.js';
 import { MEMBER_DEFAULTS } from '../../src/config/member-options.js';
 import { DiskError } from '../../src/host/host.js';
-import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { MemoryNetwork } from './memory-network.js';
 import { standingText } from '../../src/server/origin/peer-report.js';
 import { dataDirPaths } from '../../src/storage/datadir.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';

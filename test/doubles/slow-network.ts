@@ -2,7 +2,7 @@
 // of the host that they lead to.
 
 import type { Address, Connection, Network, Timers } from '../../src/host/host.js';
-import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { MemoryNetwork } from './memory-network.js';
 
 export class SlowNetwork {
   readonly network: Network;

@@ -14,7 +14,7 @@ import { loggerTo } from '../../src/base/log.js';
 import { decodePem } from '../../src/base/pem.js';
 import { createBorder } from '../../src/host/node/border.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
-import { MemoryNetwork } from '../../src/host/memory/memory-network.js';
+import { MemoryNetwork } from './memory-network.js';
 import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { createNodeNetwork } from '../../src/host/node/node-network.js';
 import { VirtualTime } from '../../src/host/memory/virtual-time.js';

@@ -151,3 +151,7 @@ export function state(term: number, vote: bigint, commit: number): HardState {
 export function snapshotAt(index: number, term: number): WalSnapshot {
   return { index, term, confState: newConfState({ voters: [1n] }) };
 }
+
+export function segmentNames(wal: Wal): string[] {
+  return wal.extentFrom(0).paths.map((path) => path.slice(WAL_DIR.length + 1));
+}

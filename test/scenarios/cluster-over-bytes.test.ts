@@ -10,7 +10,7 @@ import { Member } from '../../src/embed/member.js';
 import type { Host } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
-import { createMemoryPasswords } from '../../src/host/memory/memory-passwords.js';
+import { createMemoryPasswords } from '../../src/sim/world/memory-passwords.js';
 import { nodeCompression } from '../../src/host/node/node-compression.js';
 import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { createPrng } from '../../src/host/prng.js';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DiskError } from '../../src/host/host.js';
-import { connectNobody } from '../../src/server/consensus/peers.js';
+import { connectNobody } from '../../src/sim/world/no-peers.js';
 import { MessageType, newMessage } from '../../src/wire/gen/raftpb.js';
 import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';

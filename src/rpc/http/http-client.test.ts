@@ -81,7 +81,7 @@ test('requests and answers, on kept connections', () => {
     [200, 200],
   );
   assert.equal(world.http.connectionsCount(), 2);
-  const last = ask({ closes: true });
+  const last = ask({ headers: [['Connection', 'close']] });
   world.settle();
   assert.equal(last.response?.status, 200);
   assert.equal(world.http.connectionsCount(), 1);
@@ -194,12 +194,9 @@ test('an endless answer, and what is written while it runs', () => {
   world.settle();
   assert.deepEqual(got, ['200 chunked', 'one']);
   stream.write(fromLatin1('late'));
-  stream.pause();
   exchange?.write(fromLatin1('two'));
   world.settle();
   assert.equal(body, 'early late');
-  assert.equal(got.length, 2);
-  stream.resume();
   stream.end();
   world.settle();
   assert.equal(body, 'early late.');
@@ -273,7 +270,11 @@ function secureWorld(): World & { refusal: string | undefined; fail(path?: strin
     /** Asks when the pause after a refusal is over; what came of it. */
     fail: (target = '/'): string => {
       judged.world.time.advance(1001);
-      const answer = judged.ask({ serverName: 'server', target, closes: true });
+      const answer = judged.ask({
+        serverName: 'server',
+        target,
+        headers: [['Connection', 'close']],
+      });
       judged.world.time.advance(1001);
       assert.equal(answer.error?.code, 'ECONNRESET');
       return answer.error.message;
@@ -293,7 +294,7 @@ test('TLS: who cuts a new connection at once probably refuses our certificate', 
 test('TLS: who has let us in may have been stopped; the second cut in a row says more', () => {
   const judged = secureWorld();
   const { world, ask } = judged;
-  const request = { serverName: 'server', closes: true };
+  const request = { serverName: 'server', headers: [['Connection', 'close']] };
   const served = ask(request);
   world.settle();
   assert.match(textOf(served), /^GET/);

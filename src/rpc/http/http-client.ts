@@ -45,8 +45,6 @@ export interface HttpRequest {
   readonly headers: readonly HttpHeader[];
   /** The whole body; 'chunked' or a length: it will be written in pieces. None if not given. */
   readonly body?: Uint8Array | 'chunked' | { readonly lengthBytes: number };
-  /** Do not keep the connection afterwards. */
-  readonly closes?: boolean;
   /** The response is a stream. Streams have their own pool, because the shared one may be full of dead connections. */
   readonly isLongLived?: boolean;
   /** For an idempotent request: repeat it on a new connection if an idle one is silent this long. */
@@ -76,8 +74,6 @@ export interface HttpClientStream {
   write(bytes: Uint8Array, left?: () => void): boolean;
   /** The body is complete. */
   end(): void;
-  pause(): void;
-  resume(): void;
   /** Cuts the connection; no event comes any more. */
   cancel(): void;
 }
@@ -199,7 +195,6 @@ class ClientExchange implements HttpClientStream {
   /** Written before there was a connection. */
   private early: { readonly bytes: Uint8Array; readonly left: (() => void) | undefined }[] = [];
   private bodyIsSent: boolean;
-  private isPaused = false;
   private reusedAtUs = 0;
   private staleTimer: TimerHandle | undefined = undefined;
 
@@ -280,12 +275,11 @@ class ClientExchange implements HttpClientStream {
     const hasWaited = this.early.length > 0;
     this.early = [];
     if (this.bodyIsSent && body === 'chunked') connection.write([LAST_CHUNK]);
-    if (this.isPaused) connection.pause();
     if (hasWaited && hasRoom) this.events.onDrain?.();
   }
 
   private fields(): HttpHeader[] {
-    const { headers, address, body, closes } = this.request;
+    const { headers, address, body } = this.request;
     const fields: HttpHeader[] = [];
     if (!headers.some(([name]) => name.toLowerCase() === 'host')) {
       fields.push(['Host', address.kind === 'tcp' ? hostAndPort(address) : 'localhost']);
@@ -294,7 +288,6 @@ class ClientExchange implements HttpClientStream {
     if (body === 'chunked') fields.push(['Transfer-Encoding', 'chunked']);
     else if (body instanceof Uint8Array) fields.push(['Content-Length', String(body.length)]);
     else if (body !== undefined) fields.push(['Content-Length', String(body.lengthBytes)]);
-    if (closes === true) fields.push(['Connection', 'close']);
     return fields;
   }
 
@@ -318,16 +311,6 @@ class ClientExchange implements HttpClientStream {
     if (this.isOver || this.bodyIsSent) return;
     this.bodyIsSent = true;
     if (this.request.body === 'chunked') this.connection?.write([LAST_CHUNK]);
-  }
-
-  pause(): void {
-    this.isPaused = true;
-    this.connection?.pause();
-  }
-
-  resume(): void {
-    this.isPaused = false;
-    this.connection?.resume();
   }
 
   cancel(): void {
@@ -356,7 +339,7 @@ class ClientExchange implements HttpClientStream {
 
   /** The answer is complete. True: the connection may carry another request. */
   takeEnd(): boolean {
-    const mayReuse = this.bodyIsSent && this.request.closes !== true;
+    const mayReuse = this.bodyIsSent;
     this.finish(undefined);
     return mayReuse;
   }
@@ -439,14 +422,6 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
     return this.connection.write(chunks, left);
   }
 
-  pause(): void {
-    this.connection.pause();
-  }
-
-  resume(): void {
-    this.connection.resume();
-  }
-
   cut(): void {
     this.connection.reset();
   }
@@ -518,7 +493,6 @@ class ClientConnection implements ConnectionEvents, Http1Sink {
     this.exchange = undefined;
     const mayReuse = exchange?.takeEnd() ?? false;
     if (!mayReuse || this.serverCloses || this.isRetired) return this.cut();
-    this.connection.resume();
     this.client.keepIdle(this);
   }
 

@@ -7,7 +7,8 @@ import type { MemberRecord } from '../../cluster/member-record.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { PeerAddress } from '../../peer/ports.js';
 import { type Message, MessageType, newEntry, newMessage } from '../../wire/gen/raftpb.js';
-import { connectNobody, Peers, type PeersPorts } from './peers.js';
+import { Peers, type PeersPorts } from './peers.js';
+import { connectNobody } from '../../sim/world/no-peers.js';
 
 function peersWith(membership: Partial<Membership>, ports: Partial<PeersPorts>): Peers {
   return new Peers({

@@ -10,8 +10,7 @@ import { type ClusterId, hex, type MemberId } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import type { Membership } from '../../cluster/membership.js';
 import { canonicalUrls } from '../../cluster/peer-urls.js';
-import type { Timers } from '../../host/host.js';
-import type { AskPeer, PeerHost, PeerTransport, SnapshotTarget } from '../../peer/ports.js';
+import type { PeerHost, PeerTransport, SnapshotTarget } from '../../peer/ports.js';
 import { mayBePassedOn, peerMessageComplaint } from '../../raft/raft.js';
 import type { Message } from '../../wire/gen/raftpb.js';
 
@@ -31,22 +30,6 @@ export interface PeersPorts {
 interface PeerAdmission extends Required<Pick<PeerHost, 'greeting' | 'onGreeting' | 'blocks'>> {
   admits(message: Message): boolean;
   acceptsRemovalBy(id: MemberId): boolean;
-}
-
-/** For a member that has nobody to talk to. */
-export function connectNobody(): PeerTransport {
-  return {
-    setPeers: ignore,
-    send: ignore,
-    sendSnapshot: (_message, database) => database.release(),
-    activeSinceUs: () => undefined,
-    stop: ignore,
-  };
-}
-
-/** For a member that has nobody to ask: no answer, later. */
-export function askNobody(timers: Timers): AskPeer {
-  return (_question, done) => timers.after(0, () => done(undefined));
 }
 
 export class Peers implements PeerHost {
@@ -146,5 +129,3 @@ export class Peers implements PeerHost {
     if (from === undefined || this.ports.admission.acceptsRemovalBy(from)) this.ports.onRemoved();
   }
 }
-
-function ignore(): void {}

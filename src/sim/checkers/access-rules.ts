@@ -15,7 +15,7 @@
 import { Errors } from '../../base/errors.js';
 import { fromLatin1, latin1, readU64BigEndian } from '../../base/bytes.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
-import { isPasswordOf } from '../../host/memory/memory-passwords.js';
+import { isPasswordOf } from '../world/memory-passwords.js';
 import type { Raft } from '../../raft/raft.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import { decodeRole, decodeUser, type Permission } from '../../wire/gen/authpb.js';

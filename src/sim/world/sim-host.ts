@@ -24,7 +24,7 @@ import type {
   Timers,
 } from '../../host/host.js';
 import { createJobs } from '../../host/jobs.js';
-import { createMemoryPasswords } from '../../host/memory/memory-passwords.js';
+import { createMemoryPasswords } from './memory-passwords.js';
 import { nodeCompression } from '../../host/node/node-compression.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
 import type { Prng } from '../../host/prng.js';

@@ -18,7 +18,6 @@ import {
   NetworkError,
   type ConnectOptions,
 } from '../../host/host.js';
-import { errorOf, keyOf } from '../../host/memory/memory-network.js';
 import type { Prng } from '../../host/prng.js';
 import { connectPair, type Half, type Link, type LinkShape } from './sim-connection.js';
 import type { SimHost } from './sim-host.js';
@@ -357,4 +356,12 @@ class Endpoint implements Network {
   private soon(run: () => void): void {
     this.host.schedule(EventKind.network, 1, run);
   }
+}
+
+export function keyOf(address: Address): string {
+  return address.kind === 'unix' ? `unix:${address.path}` : `${address.host}:${address.port}`;
+}
+
+export function errorOf(code: string, what: string): NetworkError {
+  return new NetworkError(code, `${what}: ${code}`);
 }

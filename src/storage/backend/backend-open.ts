@@ -201,9 +201,8 @@ class Opener {
 
   /** Under the lock: nobody else creates it meanwhile. */
   private createIfUnborn(file: DiskFile): void {
-    const pageSizeBytes = this.options.newPageSizeBytes ?? NEW_PAGE_BYTES;
-    if (!isUnborn(file, pageSizeBytes)) return;
-    file.writeNow(newFileImage(pageSizeBytes), 0);
+    if (!isUnborn(file, NEW_PAGE_BYTES)) return;
+    file.writeNow(newFileImage(NEW_PAGE_BYTES), 0);
   }
 
   /**

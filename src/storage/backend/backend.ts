@@ -72,8 +72,6 @@ export interface BackendOptions {
   readonly file?: DiskFile;
   /** Reads that file for the opening pass. It may omit bytes that no visitor looks at. */
   readonly source?: Pick<DiskFile, 'readAt'>;
-  /** Page size of a new file; 4096. */
-  readonly newPageSizeBytes?: number;
   /** Told after each durable commit, for the metrics. */
   readonly onCommit?: (timings: CommitTimings) => void;
   readonly resumption?: Resumption | undefined;

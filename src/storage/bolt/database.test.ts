@@ -6,7 +6,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import { createPrng, type Prng } from '../../host/prng.js';
-import { batchOf, type SortedBatch } from './batch.js';
+import type { SortedBatch } from './batch.js';
+import { batchOf } from '../../../test/doubles/sorted-batch.js';
 import { checkFile } from './check.js';
 import { Database, type DatabaseOptions, Opening } from './database.js';
 import { readMeta } from './meta.js';
@@ -60,7 +61,7 @@ function contents(database: Database, bucket: string): Map<string, string> {
   const place = database.place(bucket);
   if (place === undefined) return found;
   const cursor = new Cursor(database.cache);
-  for (cursor.first(place); cursor.isValid; cursor.next()) {
+  for (cursor.seek(place, new Uint8Array(), 0); cursor.isValid; cursor.next()) {
     const { bytes, keyAt, valueAt, valueBytes } = cursor;
     found.set(latin1(bytes, keyAt, valueAt), latin1(bytes, valueAt, valueAt + valueBytes));
   }

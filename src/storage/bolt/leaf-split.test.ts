@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { batchOf } from './batch.js';
+import { batchOf } from '../../../test/doubles/sorted-batch.js';
 import { Gathering } from './gather.js';
 import { isWasteful, LeafSplit } from './leaf-split.js';
 

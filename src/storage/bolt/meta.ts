@@ -75,12 +75,6 @@ export function hasIntactMetas(file: DiskFile, newest: Meta): boolean {
   return txids.length === 2 && Math.max(...txids) === newest.txid;
 }
 
-/** The root that counts if the newest is lost: it is whole until the newest one is durable. */
-export function rootBefore(file: DiskFile, newest: Meta): Meta | undefined {
-  const other = metaAt(file, ((newest.txid + 1) % 2) * newest.pageSizeBytes);
-  return typeof other !== 'string' && other.txid < newest.txid ? other : undefined;
-}
-
 /**
  * The damaged meta at `positionBytes` must be the one before `good`. If it is the newer one, `good`
  * names a root whose pages may be written over, and some of them look right. No crash leaves that:

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { fromLatin1, latin1, writeU64BigEndian } from '../../base/bytes.js';
 import { createPrng, type Prng } from '../../host/prng.js';
 import { RecordingFile } from '../../../test/doubles/recording-file.js';
-import { batchOf } from './batch.js';
+import { batchOf } from '../../../test/doubles/sorted-batch.js';
 import { type Database, Opening } from './database.js';
 import { NumberedSearch } from './numbered-search.js';
 import { newFileImage } from './page.js';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1 } from '../../base/bytes.js';
-import { batchOf } from './batch.js';
+import { batchOf } from '../../../test/doubles/sorted-batch.js';
 import { Opening } from './database.js';
 import {
   compareKeys,

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import { createPrng } from '../../host/prng.js';
-import { batchOf } from './batch.js';
+import { batchOf } from '../../../test/doubles/sorted-batch.js';
 import { checkFile } from './check.js';
 import { type Database, Opening } from './database.js';
 import { newFileImage, pageCount, viewOf } from './page.js';
@@ -213,7 +213,7 @@ test('what a dead process left unsynced is synced before its successor overwrite
     assert.ok(place !== undefined, `round ${round}`);
     const cursor = new Cursor(database.cache);
     const seen = new Set<string>();
-    for (cursor.first(place); cursor.isValid; cursor.next()) {
+    for (cursor.seek(place, new Uint8Array(), 0); cursor.isValid; cursor.next()) {
       seen.add(latin1(cursor.bytes, cursor.valueAt, cursor.valueAt + 1));
     }
     const { txid } = database.root();

@@ -135,10 +135,6 @@ export class Cursor {
     return isKeyAt(this, key, keyBytes);
   }
 
-  first(place: TreePlace): void {
-    this.seek(place, NO_KEY, 0);
-  }
-
   next(): void {
     this.index++;
     this.settle();

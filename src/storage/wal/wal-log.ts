@@ -229,16 +229,8 @@ export class Wal {
     this.roomWaiters.push(run);
   }
 
-  lastIndex(): number {
-    return this.lastAppended;
-  }
-
   lastHardState(): HardState {
     return this.state;
-  }
-
-  segmentNames(): readonly string[] {
-    return this.segments.map((segment) => segment.name);
   }
 
   /** What a restart from the snapshot at `index` would read. */

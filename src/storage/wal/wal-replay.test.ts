@@ -8,6 +8,7 @@ import {
   entries,
   entry,
   IDENTITY,
+  segmentNames,
   snapshotAt,
   state,
   WAL_DIR,
@@ -274,7 +275,7 @@ test('damage in a segment that others follow is refused', () => {
       append(wal, { entries: [entry(index, 1, 600)], hardState: state(1, 1n, index - 1) });
       world.time.settle();
     }
-    return { world, names: wal.segmentNames() };
+    return { world, names: segmentNames(wal) };
   };
   const cut = make();
   cut.world.truncate(cut.names[1], 3000);

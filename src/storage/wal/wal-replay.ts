@@ -68,8 +68,6 @@ export interface WalReplay {
   readonly clusterId: bigint;
   /** The record that the log begins from; index 0 and term 0 if there is no other. */
   readonly snapshot: WalSnapshot;
-  /** False: no record counts, everything is replayed from the first entry. */
-  readonly snapshotFound: boolean;
   /** The last one; zeros if there is none. */
   readonly hardState: HardState;
   /** Without gap up to `lastIndex`, all behind the snapshot; the oldest may be missing. */
@@ -104,7 +102,7 @@ export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalEr
     );
     if (error !== undefined) return error;
   }
-  return log.result({ directory, segments, snapshotFound: chosen !== undefined });
+  return log.result({ directory, segments });
 }
 
 /** The entries after `index` that `matches` accepts. Reads the log again if memory lacks some. */
@@ -280,7 +278,7 @@ class LogReading {
     return walError('corrupt', `wal: ${segment.name} is missing its header records`);
   }
 
-  result(rest: Pick<WalReplay, 'directory' | 'segments' | 'snapshotFound'>): WalReplay | WalError {
+  result(rest: Pick<WalReplay, 'directory' | 'segments'>): WalReplay | WalError {
     const { metadata, snapshot, list } = this;
     if (metadata === undefined) return walError('corrupt', 'wal: no metadata found');
     if (snapshot === undefined) return walError('conflict', 'wal: snapshot not found');

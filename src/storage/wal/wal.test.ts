@@ -7,6 +7,7 @@ import {
   entries,
   entry,
   fill,
+  segmentNames,
   snapshotAt,
   state,
   WAL_DIR,
@@ -178,19 +179,19 @@ test('a segment is cut behind the group that fills it, and the next carries on t
   const world = new WalWorld({ segmentBytes: 8192 });
   const wal = world.create();
   fill(world, wal, { from: 1, to: 31, size: 1000 });
-  assert.deepEqual(wal.segmentNames(), [
+  assert.deepEqual(segmentNames(wal), [
     FIRST,
     '0000000000000001-0000000000000009.wal',
     '0000000000000002-0000000000000011.wal',
     '0000000000000003-0000000000000019.wal',
   ]);
-  const sizes = wal.segmentNames().map((name) => world.disk.stat(`${WAL_DIR}/${name}`)?.sizeBytes);
+  const sizes = segmentNames(wal).map((name) => world.disk.stat(`${WAL_DIR}/${name}`)?.sizeBytes);
   // Full ones end at their last record, with no zeros behind.
   for (const size of sizes.slice(0, -1))
     assert.ok(size !== undefined && size > 8192 && size < 9300);
   assert.equal(sizes.at(-1), 8192);
   // Its head: chain value, then the metadata.
-  const head = hex(world.content(wal.segmentNames()[1]));
+  const head = hex(world.content(segmentNames(wal)[1]));
   assert.match(head.slice(0, 64), /^0800000000000000080410[0-9a-f]{10}1f000000000000810801/);
   const replay = world.replayed();
   assert.equal(replay.entries.length, 30);
@@ -223,7 +224,7 @@ test('a spare that cannot be made is one warning, and a failure when the log nee
     isFull = !hasRoomInTime;
     fill(world, wal, { from: 8, to: 12, size: 1000 });
     const expected = hasRoomInTime ? [2, 0] : [1, 1];
-    assert.deepEqual([wal.segmentNames().length, world.failures.length], expected);
+    assert.deepEqual([segmentNames(wal).length, world.failures.length], expected);
   }
 });
 
@@ -252,7 +253,7 @@ for (const code of ['ENOSPC', 'EDQUOT']) {
     assert.equal(world.logged.filter((line) => line.startsWith('warn no space')).length, 1);
     assert.equal(world.disk.stat(`${WAL_DIR}/spare.tmp`)?.sizeBytes, 0);
     fill(world, wal, { from: 8, to: 12, size: 1000 });
-    assert.deepEqual([wal.segmentNames().length, world.failures.length], [2, 0]);
+    assert.deepEqual([segmentNames(wal).length, world.failures.length], [2, 0]);
     assert.deepEqual(world.replayed().entries.length, 11);
   });
 
@@ -432,19 +433,19 @@ test('released segments go, oldest first, while there are too many', () => {
   const world = new WalWorld({ segmentBytes: 8192 });
   const wal = world.create();
   fill(world, wal, { from: 1, to: 61, size: 1000 });
-  const before = wal.segmentNames();
+  const before = segmentNames(wal);
   assert.equal(before.length, 8);
   wal.purge(5);
   world.time.advance(1000);
-  assert.deepEqual(wal.segmentNames(), before);
+  assert.deepEqual(segmentNames(wal), before);
   wal.release(20);
   wal.purge(0);
   world.time.advance(1000);
-  assert.deepEqual(wal.segmentNames(), before);
+  assert.deepEqual(segmentNames(wal), before);
   wal.purge(5);
   world.time.advance(10_000);
   // Names are 0, 9, 17, 25, ...: 25 is the first >= 20, and the one before it stays.
-  assert.deepEqual(wal.segmentNames(), before.slice(2));
+  assert.deepEqual(segmentNames(wal), before.slice(2));
   const files = world.names().filter((name) => name.endsWith('.wal'));
   assert.deepEqual(files, before.slice(2));
   wal.release(60);
@@ -458,22 +459,23 @@ test('a purged segment becomes the spare, then the next segment, without its old
   const wal = world.create();
   fill(world, wal, { from: 1, to: 200, size: 1000 });
   // Taken before, while and after it is filled with zeros.
+  let from = 200;
   for (const pauseMs of [0, 1, 9.99, 10, 10.01, 30, 500]) {
-    const from = wal.lastIndex() + 1;
     wal.saveSnapshot(snapshotAt(from - 2, 1), () => wal.release(from - 2));
     world.time.settle();
     wal.purge(2);
     world.time.advance(pauseMs);
     fill(world, wal, { from, to: from + 9, size: 1000 });
+    from += 9;
   }
   const cleanUp = world.names().filter((name) => name.endsWith('.tmp'));
   world.time.advance(10_000);
   assert.equal(world.failures.length, 0);
   assert.deepEqual(cleanUp.length > 0, true);
-  assert.equal(world.replayed().lastIndex, wal.lastIndex());
+  assert.equal(world.replayed().lastIndex, from - 1);
   assert.deepEqual(
     world.names().filter((name) => name.endsWith('.wal')),
-    wal.segmentNames(),
+    segmentNames(wal),
   );
 });
 
@@ -486,8 +488,8 @@ test('a spare that an earlier run left behind is used without its bytes', () => 
   fill(world, wal, { from: 1, to: 12, size: 1000 });
   world.time.advance(1000);
   fill(world, wal, { from: 12, to: 14, size: 1000 });
-  assert.equal(wal.segmentNames().length, 2);
-  assert.ok(!hex(world.content(wal.segmentNames()[1])).includes('abab'));
+  assert.equal(segmentNames(wal).length, 2);
+  assert.ok(!hex(world.content(segmentNames(wal)[1])).includes('abab'));
   assert.equal(world.replayed().lastIndex, 13);
 });
 
@@ -549,7 +551,7 @@ test('every write covers whole blocks, across segments and a restart', () => {
   world.time.advance(1000);
   const second = world.open();
   fill(world, second, { from: 150, to: 300, size: 1001 });
-  assert.ok(writes >= 299 && second.segmentNames().length > 3);
+  assert.ok(writes >= 299 && segmentNames(second).length > 3);
   assert.deepEqual(unaligned, []);
   assert.deepEqual(world.replayed().entries, entries({ from: 1, to: 300, term: 1, size: 1001 }));
 });

@@ -10,7 +10,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../../src/base/bytes.js';
 import { createPrng, type Prng } from '../../../src/host/prng.js';
-import { batchOf } from '../../../src/storage/bolt/batch.js';
+import { batchOf } from '../../doubles/sorted-batch.js';
 import { checkFile } from '../../../src/storage/bolt/check.js';
 import { type Database, Opening } from '../../../src/storage/bolt/database.js';
 import {
@@ -129,7 +129,7 @@ function readAll(database: Database, fileBytes: number): void {
     const cursor = new Cursor(database.cache);
     let before = '';
     let steps = 0;
-    for (cursor.first(place); cursor.isValid; cursor.next()) {
+    for (cursor.seek(place, new Uint8Array(), 0); cursor.isValid; cursor.next()) {
       const key = latin1(cursor.bytes, cursor.keyAt, cursor.valueAt);
       assert.ok(before === '' || key > before, 'ascending');
       before = key;

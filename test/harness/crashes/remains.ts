@@ -12,7 +12,7 @@ import type { SimInode } from '../../../src/sim/world/sim-inode.js';
 import { violation } from '../../../src/sim/violation.js';
 import type { Backend } from '../../../src/storage/backend/backend.js';
 import { type CheckResult, checkFile } from '../../../src/storage/bolt/check.js';
-import { isUnborn, readMeta, rootBefore } from '../../../src/storage/bolt/meta.js';
+import { isUnborn, readMeta, validMetas } from '../../../src/storage/bolt/meta.js';
 import { DamagedFile, type Meta } from '../../../src/storage/bolt/page.js';
 import {
   newHashKVRequest,
@@ -99,7 +99,8 @@ function checkDatabase(drive: SimDrive, where: string): Soundness | undefined {
   if (isUnborn(file, NEW_PAGE_BYTES)) return undefined;
   try {
     const meta = readMeta(file, NEW_PAGE_BYTES);
-    const before = rootBefore(file, meta);
+    // The previous root must be intact until the newest one is durable.
+    const before = validMetas(file).find(({ txid }) => txid < meta.txid);
     if (before !== undefined && !isOnPlatter(inode, meta)) checkRoot(file, before, where);
     return { ...checkRoot(file, meta, where), meta };
   } catch (error) {

@@ -8,7 +8,7 @@
 // the output and print it; fix what will be stepped; persist; apply configuration changes; step.
 
 import { EMPTY_BYTES } from '../../../src/base/bytes.js';
-import { describeMessage } from '../../../src/raft/describe.js';
+import { describeMessage } from './raft-describe.js';
 import {
   APPEND_THREAD,
   APPLY_THREAD,

@@ -3,8 +3,7 @@
 // The words of commands, options and errors are those of etcd's rafttest (raft 3.7), because its
 // files are run unchanged. Two commands are ours: read-index and report-snapshot.
 
-import { describeEntries, describeMembers, describeMessage } from '../../../src/raft/describe.js';
-import { kindOf } from '../../../src/raft/messages.js';
+import { describeEntries, describeMembers, describeMessage } from './raft-describe.js';
 import { type RaftOptions, StepRefusals } from '../../../src/raft/raft.js';
 import {
   type ConfChange,
@@ -14,6 +13,7 @@ import {
   type ConfChangeV2,
   newConfChange,
   newConfChangeSingle,
+  MessageTypeDescription,
   newConfChangeV2,
   newConfState,
   newSnapshot,
@@ -188,7 +188,7 @@ function deliverMessages(environment: Environment, directive: Directive): void {
     for (const value of values) {
       if (key === 'drop') recipients.push({ id: numberOf(value), drop: true });
       if (key !== 'type') continue;
-      kind = kindOf(value);
+      kind = MessageTypeDescription.values.find(({ name }) => name === value)?.number;
       if (kind === undefined) throw new ScenarioSyntaxError(`unknown message type ${value}`);
     }
   }

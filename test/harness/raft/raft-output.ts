@@ -7,7 +7,7 @@ import {
   describeHardState,
   describeMessage,
   describeSnapshot,
-} from '../../../src/raft/describe.js';
+} from './raft-describe.js';
 import type { Ready } from '../../../src/raft/raft.js';
 import type { Message } from '../../../src/wire/gen/raftpb.js';
 

@@ -7,11 +7,8 @@ import {
   leaveJoint,
   simpleChange,
 } from '../../../src/raft/confchange.js';
-import {
-  describeConfiguration,
-  describeMembers,
-  describeQuorum,
-} from '../../../src/raft/describe.js';
+import { describeConfiguration } from '../../../src/raft/describe.js';
+import { describeMembers, describeQuorum } from './raft-describe.js';
 import {
   type AckedBy,
   jointCommitted,

@@ -8,7 +8,7 @@ import { type Logger, loggerTo } from '../../../src/base/log.js';
 import type { Disk, Host } from '../../../src/host/host.js';
 import { createJobs } from '../../../src/host/jobs.js';
 import { MemoryDisk } from '../../../src/host/memory/memory-disk.js';
-import { createMemoryPasswords } from '../../../src/host/memory/memory-passwords.js';
+import { createMemoryPasswords } from '../../../src/sim/world/memory-passwords.js';
 import { nodeCompression } from '../../../src/host/node/node-compression.js';
 import { createNodeCrypto } from '../../../src/host/node/node-crypto.js';
 import { createPrng } from '../../../src/host/prng.js';
@@ -19,7 +19,7 @@ import { type Booted, boot } from '../../../src/server/boot/boot.js';
 import { MEMBER_DEFAULTS, type MemberOptions } from '../../../src/config/member-options.js';
 import { newMemberMetrics } from '../../../src/server/metrics/metrics.js';
 import type { AskPeer, PeerHost, PeerTransport } from '../../../src/peer/ports.js';
-import { askNobody, connectNobody } from '../../../src/server/consensus/peers.js';
+import { askNobody, connectNobody } from '../../../src/sim/world/no-peers.js';
 import { Server } from '../../../src/server/server.js';
 import {
   encodeCompactionRequest,

@@ -5,7 +5,7 @@ import { constants } from 'node:os';
 import { inspect } from 'node:util';
 import type { Network, Timers } from '../../../../src/host/host.js';
 import { createJobs } from '../../../../src/host/jobs.js';
-import { createMemoryPasswords } from '../../../../src/host/memory/memory-passwords.js';
+import { createMemoryPasswords } from '../../../../src/sim/world/memory-passwords.js';
 import { createBorder } from '../../../../src/host/node/border.js';
 import type { NodeHost, NodeHostOptions } from '../../../../src/host/node/node-host.js';
 import {

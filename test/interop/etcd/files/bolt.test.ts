@@ -11,7 +11,8 @@ import { test } from 'node:test';
 import { fromLatin1, latin1 } from '../../../../src/base/bytes.js';
 import { crc32c } from '../../../../src/base/crc32c.js';
 import { createPrng, type Prng } from '../../../../src/host/prng.js';
-import { batchOf, type SortedBatch } from '../../../../src/storage/bolt/batch.js';
+import type { SortedBatch } from '../../../../src/storage/bolt/batch.js';
+import { batchOf } from '../../../doubles/sorted-batch.js';
 import { checkFile } from '../../../../src/storage/bolt/check.js';
 import { type Database, Opening } from '../../../../src/storage/bolt/database.js';
 import { readMeta } from '../../../../src/storage/bolt/meta.js';
@@ -64,14 +65,14 @@ function sums(database: Database): string {
   let text = '';
   const topLevel = { root: database.root().page, inlineBase: -1 };
   const top = new Cursor(database.cache);
-  for (top.first(topLevel); top.isValid; top.next()) {
+  for (top.seek(topLevel, new Uint8Array(), 0); top.isValid; top.next()) {
     const name = latin1(top.bytes, top.keyAt, top.valueAt);
     const place = database.place(name);
     assert.ok(place !== undefined);
     let count = 0;
     let crc = 0;
     const cursor = new Cursor(database.cache);
-    for (cursor.first(place); cursor.isValid; cursor.next()) {
+    for (cursor.seek(place, new Uint8Array(), 0); cursor.isValid; cursor.next()) {
       count++;
       const size = Buffer.alloc(8);
       const valueBytes = cursor.isBucket ? 0 : cursor.valueBytes;

@@ -18,6 +18,7 @@ import {
   append,
   entry,
   IDENTITY,
+  segmentNames,
   snapshotAt,
   WAL_DIR,
   WalWorld,
@@ -234,7 +235,7 @@ test('the same steps leave the same bytes', { skip }, () => {
       assert.equal(go('create', directory, steps, segmentBytes).error, '');
       const theirs = load(directory);
       const names = withoutTemporary(theirs.names());
-      assert.deepEqual(wal.segmentNames(), names);
+      assert.deepEqual(segmentNames(wal), names);
       for (const name of names) {
         const [a, b] = [world.content(name), theirs.content(name)];
         assert.ok(Buffer.compare(a, b) === 0, `seed ${SEED + 100 + round}: ${name} differs`);
@@ -291,7 +292,7 @@ test('of a torn log both keep the same, whoever repairs it', { skip }, () => {
       wal,
       new Steps(random).some(4).filter((step) => step.save !== undefined),
     );
-    const [name] = wal.segmentNames().slice(-1);
+    const [name] = segmentNames(wal).slice(-1);
     const size = world.content(name).length;
     world.truncate(name, size - random.below(Math.min(size - 80, 600)));
     inFolder((directory) => {
@@ -334,7 +335,7 @@ test('of a damaged log we never take what Go refuses, nor anything else than it 
     const world = new WalWorld({ segmentBytes: SEGMENT_BYTES });
     const wal = world.create();
     write(world, wal, new Steps(random).some(8 + random.below(10)));
-    const names = wal.segmentNames();
+    const names = segmentNames(wal);
     // Mostly the last segment: there a crash and damage must be told apart.
     const name = names[Math.max(0, names.length - 1 - random.below(3) * random.below(2))];
     const size = world.content(name).length;

@@ -5,7 +5,7 @@
 
 import { encodeBase64 } from '../../base/base64.js';
 import { utf8 } from '../../base/bytes.js';
-import type { Crypto, Passwords, Timers } from '../host.js';
+import type { Crypto, Passwords, Timers } from '../../host/host.js';
 
 const HASH_MS = 60;
 const SALT_BYTES = 16;

@@ -1,6 +1,5 @@
 // Network in memory: listeners and connections of one process, deterministic, on the timers of a
-// host. Used by the embedded server's in-process clients, by tests, and (with faults around it) by
-// the simulator.
+// host.
 //
 // - A connection is two pipes. What is written arrives in a later event, in order, in the chunks in
 //   which it was written; a paused reader leaves it in the pipe, and the writer sees that.
@@ -10,9 +9,9 @@
 // - TLS is an identity without cryptography: the handshake compares what both sides brought. The
 //   certificate of a side is the first of its PEM, its name the text behind `CN=` before it.
 
-import { assert } from '../../base/assert.js';
-import { utf8 } from '../../base/bytes.js';
-import { decodePem } from '../../base/pem.js';
+import { assert } from '../../src/base/assert.js';
+import { utf8 } from '../../src/base/bytes.js';
+import { decodePem } from '../../src/base/pem.js';
 import {
   type Address,
   type Connection,
@@ -26,7 +25,8 @@ import {
   type ConnectOptions,
   type TlsClientOptions,
   type TlsServerOptions,
-} from '../host.js';
+} from '../../src/host/host.js';
+import { errorOf, keyOf } from '../../src/sim/world/sim-network.js';
 
 const FIRST_FREE_PORT = 40_000;
 /** Bytes in a pipe at which its writer is told to wait. */
@@ -130,14 +130,6 @@ function builtIn(kind: 'address' | 'srv' | 'ptr', name: string): readonly string
   if (kind !== 'address') return undefined;
   if (name === 'localhost') return ['127.0.0.1'];
   return /^[\d.]+$/.test(name) || name.includes(':') ? [name] : undefined;
-}
-
-export function keyOf(address: Address): string {
-  return address.kind === 'unix' ? `unix:${address.path}` : `${address.host}:${address.port}`;
-}
-
-export function errorOf(code: string, what: string): NetworkError {
-  return new NetworkError(code, `${what}: ${code}`);
 }
 
 interface Written {
