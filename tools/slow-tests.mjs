@@ -81,6 +81,7 @@ const SLOW_TESTS = new Set([
 const EXTENDED_TESTS = new Set([
   'test/big/big-things',
   'test/big/small-heap',
+  'test/drill/findings/real/hosts',
   'test/e2e/bad-input/request-costs',
   'test/e2e/programs/every-command',
   'test/interop/clients/client-suite',

@@ -19,8 +19,6 @@ const TOP_ROOMS = /^src\/(cli|sim|proxy)\//;
 const TEST_CODE = /^(test|src\/sim)\/|\.test\.ts$/;
 /** Generated code, and the package's entry points. */
 const PUBLIC = /^src\/(wire\/gen\/.*|client\/client|client\/web\/web|embed\/etcd|raft\/raft)\.ts$/;
-/** It belongs in test/doubles. */
-const NOT_YET_MOVED = 'src/host/memory/virtual-time.ts';
 
 export function linksOf(source: ts.SourceFile, resolve: (target: string) => string): FileLinks {
   const exports: string[] = [];
@@ -96,7 +94,7 @@ export function testOnlyExports(files: ReadonlyMap<string, FileLinks>): string[]
   }
   return [...files].flatMap(([path, { onlyExported }]) => {
     if (!path.startsWith('src/') || TEST_CODE.test(path) || PUBLIC.test(path)) return [];
-    if (path === NOT_YET_MOVED || byOthers.has(`${path}#*`)) return [];
+    if (byOthers.has(`${path}#*`)) return [];
     return onlyExported
       .filter((name) => byTests.has(`${path}#${name}`) && !byOthers.has(`${path}#${name}`))
       .map((name) => `${path}: only tests use ${name}; delete it, or move it to the tests`);

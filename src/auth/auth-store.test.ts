@@ -8,7 +8,7 @@ import { fromLatin1 } from '../base/bytes.js';
 import { type EtcdError, Errors } from '../base/errors.js';
 import { silentLogger } from '../base/log.js';
 import { createNodeCrypto } from '../host/node/node-crypto.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import type { Backend, BucketName } from '../storage/backend/backend.js';
 import { newPermission, PermissionType } from '../wire/gen/authpb.js';
 import { AuthStore } from './auth-store.js';

@@ -6,7 +6,7 @@ import { type EtcdError, Errors } from '../base/errors.js';
 import { PASSWORDS_WAITING_MAX } from '../base/limits.js';
 import { createMemoryPasswords } from '../sim/world/memory-passwords.js';
 import { createNodeCrypto } from '../host/node/node-crypto.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import { PasswordQueue } from './password-queue.js';
 
 const HASH_MS = 60;

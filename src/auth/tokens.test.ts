@@ -10,7 +10,7 @@ import { loggerTo, silentLogger } from '../base/log.js';
 import type { SignatureAlgorithm } from '../host/host.js';
 import { MemoryDisk } from '../host/memory/memory-disk.js';
 import { createNodeCrypto } from '../host/node/node-crypto.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import type { JwtOptions } from './jwt-tokens.js';
 import { createTokens } from './token-options.js';
 import type { Tokens } from './tokens.js';

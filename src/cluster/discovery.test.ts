@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loggerTo } from '../base/log.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import { discoverFounders, type Registry } from './discovery.js';
 import { type InitialCluster, initialClusterText } from './initial-cluster.js';
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/log.js';
 import { MemoryNetwork } from '../../test/doubles/memory-network.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import { initialClusterText } from './initial-cluster.js';
 import { foundersFromSrv, type SrvQuestion } from './srv-founders.js';
 

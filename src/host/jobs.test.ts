@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createJobs } from './jobs.js';
-import { VirtualTime } from './memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 
 test('a slice is as long as the pause before it, from 1 to 4 ms', () => {
   let nowUs = 0;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DiskDone, DiskError } from './host.js';
 import { MemoryDisk } from './memory/memory-disk.js';
-import { VirtualTime } from './memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import { SyncAfterWrite } from './sync-after-write.js';
 
 /** Three writes and a close, on a file whose syncs complete when the test says so. */

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PEER_PROBE_MS } from '../base/limits.js';
 import { silentLogger } from '../base/log.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import { Prober } from './prober.js';
 
 function reportedMs(probesMs: number[]): number[] {

@@ -11,7 +11,7 @@ import {
 import { loggerTo } from '../base/log.js';
 import type { Connection, Listener, Network } from '../host/host.js';
 import { MemoryNetwork } from '../../test/doubles/memory-network.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import type { GatewayEndpoint } from './gateway-targets.js';
 import { TcpGateway } from './tcp-gateway.js';
 

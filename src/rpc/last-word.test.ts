@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Connection } from '../host/host.js';
 import { MemoryNetwork } from '../../test/doubles/memory-network.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import { endConnection } from './last-word.js';
 
 /** The time until a server's last word cuts a client that never hangs up. */

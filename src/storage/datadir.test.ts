@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { loggerTo, silentLogger } from '../base/log.js';
 import { DiskError } from '../host/host.js';
 import { MemoryDisk } from '../host/memory/memory-disk.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import {
   dataDirPaths,
   inspectDataDir,

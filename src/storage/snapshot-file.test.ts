@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { crc32c } from '../base/crc32c.js';
 import { silentLogger } from '../base/log.js';
 import { MemoryDisk } from '../host/memory/memory-disk.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import {
   newConfState,
   newSnapshot,

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SPANS_OPEN_MAX } from '../base/limits.js';
 import { createPrng } from '../host/prng.js';
-import { VirtualTime } from '../host/memory/virtual-time.js';
+import { VirtualTime } from '../../test/doubles/virtual-time.js';
 import { SpanKind, StatusCode } from '../wire/gen/otlp.js';
 import { type EndedSpan, Scope, Tracer } from './tracer.js';
 

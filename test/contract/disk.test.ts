@@ -9,7 +9,7 @@ import type { Disk } from '../../src/host/host.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { NodeDisk } from '../../src/host/node/node-disk.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { type DiskUnderTest, diskContract } from './disk.js';

@@ -8,7 +8,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createBorder } from '../../src/host/node/border.js';
 import { MemoryNetwork } from '../doubles/memory-network.js';
 import { createNodeNetwork } from '../../src/host/node/node-network.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { type NetworkUnderTest, networkContract } from './network.js';
 import { simulatedHost } from './simulated-host.js';
 

@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createBorder } from '../../src/host/node/border.js';
 import { createJobs } from '../../src/host/jobs.js';
 import { createNodeTimers, nodeClock } from '../../src/host/node/node-clock.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { type TimeUnderTest, timersContract } from './timers.js';
 import { simulatedHost } from './simulated-host.js';
 

@@ -6,7 +6,7 @@ import { silentLogger } from '../../src/base/log.js';
 import type { DiskError } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from './virtual-time.js';
 import type {
   Backend,
   BackendHost,

@@ -5,7 +5,7 @@ import { silentLogger } from '../../src/base/log.js';
 import { createJobs } from '../../src/host/jobs.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { createPrng } from '../../src/host/prng.js';
-import type { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import type { VirtualTime } from './virtual-time.js';
 import type { Backend } from '../../src/storage/backend/backend.js';
 import { openBackend } from '../../src/storage/backend/backend-open.js';
 import type { BackendMaker } from './mvcc-world.js';

@@ -1,7 +1,7 @@
 // Member 1 of a cluster for the tests of fast failover. A test sets the Raft state directly and reads
 // the decisions. The heartbeat interval is 100 ms and the election timeout 1 s, on virtual time.
 
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from './virtual-time.js';
 
 export const TERM = 5;
 export const LAST_INDEX = 100;

@@ -8,7 +8,7 @@ import { Registry } from '../../src/base/metrics.js';
 import { fromLatin1, latin1 } from '../../src/base/bytes.js';
 import type { Clock, Jobs } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from './virtual-time.js';
 import type {
   DeleteResult,
   Publication,

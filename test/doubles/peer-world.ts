@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { type Logger, loggerTo } from '../../src/base/log.js';
 import { Registry } from '../../src/base/metrics.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from './virtual-time.js';
 import { peerMetrics } from '../../src/peer/metrics.js';
 import type { PeerAddress, PeerHost, PeerTransport, SnapshotTarget } from '../../src/peer/ports.js';
 import { RaftHttp } from '../../src/peer/raft-http.js';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import type { Connection, TlsClientOptions } from '../../src/host/host.js';
 import { MemoryNetwork } from './memory-network.js';
 import { nodeCompression } from '../../src/host/node/node-compression.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from './virtual-time.js';
 import { GrpcChannel, type ChannelOptions } from '../../src/rpc/grpc/grpc-channel.js';
 import { GrpcServer, type GrpcServerOptions } from '../../src/rpc/grpc/grpc-server.js';
 import type { HttpExchange } from '../../src/rpc/http/http-exchange.js';

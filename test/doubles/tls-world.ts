@@ -17,7 +17,7 @@ import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { MemoryNetwork } from './memory-network.js';
 import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { createNodeNetwork } from '../../src/host/node/node-network.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from './virtual-time.js';
 import { TlsCredentials, type TlsFileOptions } from '../../src/rpc/tls/tls-credentials.js';
 import { readSmallFile } from '../../src/storage/small-file.js';
 

@@ -3,7 +3,7 @@
 import { loggerTo } from '../../src/base/log.js';
 import type { Disk, DiskError } from '../../src/host/host.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from './virtual-time.js';
 import { createWal, openWal, type Wal, type WalOptions } from '../../src/storage/wal/wal.js';
 import type { WalAppend } from '../../src/storage/wal/wal-log.js';
 import { replayWal, type WalReplay } from '../../src/storage/wal/wal-replay.js';

@@ -10,7 +10,7 @@ import { silentLogger } from '../../src/base/log.js';
 import type { Disk, DiskFile } from '../../src/host/host.js';
 import { createJobs } from '../../src/host/jobs.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { DamagedRecord } from '../../src/mvcc/damaged-record.js';
 import { Restore } from '../../src/mvcc/restore.js';
 import {

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isEtcdError } from '../../src/base/errors.js';
 import { hex } from '../../src/base/units.js';
-import type { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import type { VirtualTime } from '../doubles/virtual-time.js';
 import type { AskPeer } from '../../src/peer/ports.js';
 import type { MemberOptions } from '../../src/config/member-options.js';
 import {

@@ -14,7 +14,7 @@ import { createMemoryPasswords } from '../../src/sim/world/memory-passwords.js';
 import { nodeCompression } from '../../src/host/node/node-compression.js';
 import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { MEMBER_DEFAULTS } from '../../src/config/member-options.js';
 import type { Server } from '../../src/server/server.js';
 import {

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors, isEtcdError } from '../../src/base/errors.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { GATES_STANDARD } from '../../src/config/feature-gates.js';
 import type { DiskMoment, DiskOperation } from '../../src/sim/world/disk-faults.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';

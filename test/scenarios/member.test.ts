@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import type { DiskOperation } from '../../src/sim/world/disk-faults.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';

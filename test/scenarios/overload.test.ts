@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors, isEtcdError } from '../../src/base/errors.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';
 import { SimDrive } from '../../src/sim/world/sim-drive.js';
 import { encodePutRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';

@@ -11,7 +11,7 @@ import { isEtcdError } from '../../src/base/errors.js';
 import { silentLogger } from '../../src/base/log.js';
 import { MemoryDisk } from '../../src/host/memory/memory-disk.js';
 import { createPrng, type Prng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { type HashKvResult, HashWork } from '../../src/mvcc/hash.js';
 import { KeyValueFields } from '../../src/mvcc/key-value.js';
 import { Slice } from '../../src/mvcc/work.js';

@@ -10,7 +10,7 @@ import { silentLogger } from '../../src/base/log.js';
 import { foundingMembers } from '../../src/cluster/founding.js';
 import { clusterIdOf } from '../../src/cluster/identity.js';
 import { createPrng } from '../../src/host/prng.js';
-import { VirtualTime } from '../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../doubles/virtual-time.js';
 import { restoreSnapshot } from '../../src/server/snapshots/snapshot-restoration.js';
 import type { DiskFaults, DiskMoment, DiskOperation } from '../../src/sim/world/disk-faults.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { newMemberMetrics } from '../../server/metrics/metrics.js';
 import type { MemberView } from '../server-views.js';
 import { MetricHistory } from './metric-history.js';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Code, Errors } from '../../base/errors.js';
 import { createPrng } from '../../host/prng.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import type { ClientStreamEvents, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import {
   decodeWatchResponse,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Network, NetworkError } from '../../host/host.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { EndpointSilence } from './endpoint-silence.js';
 
 /** Two endpoints. Dials end with `dialError`, or succeed. */

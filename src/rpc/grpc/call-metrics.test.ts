@@ -6,7 +6,7 @@ import { grpcFields, grpcMessage } from '../../../test/doubles/raw-http2.js';
 import { RpcWorld } from '../../../test/doubles/rpc-world.js';
 import { Code, etcdError } from '../../base/errors.js';
 import { Registry } from '../../base/metrics.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { ErrorCode, FrameType } from '../../wire/http2/frames.js';
 import { CallMetrics } from './call-metrics.js';
 import { GrpcMethods, type GrpcObserver } from '../server-call.js';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { message } from '../../raft/messages.js';
 import { EntryType, MessageType } from '../../wire/gen/raftpb.js';
 import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';

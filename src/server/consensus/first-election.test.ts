@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import type { Raft } from '../../raft/raft.js';
 import { FirstElection } from './first-election.js';
 import { MEMBER_DEFAULTS, type MemberOptions } from '../../config/member-options.js';

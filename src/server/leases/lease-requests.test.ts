@@ -8,7 +8,7 @@ import { loggerTo } from '../../base/log.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { Registry } from '../../base/metrics.js';
 import { createJobs } from '../../host/jobs.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { Lessor } from '../../lease/lessor.js';
 import { leaseMetrics } from '../../lease/metrics.js';
 import { decodeInternalRaftRequest } from '../../wire/gen/etcdserverpb.js';

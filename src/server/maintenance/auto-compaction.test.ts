@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EtcdError, Errors } from '../../base/errors.js';
 import { silentLogger } from '../../base/log.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { decodeCompactionRequest } from '../../wire/gen/etcdserverpb.js';
 import { AutoCompaction } from './auto-compaction.js';
 import type { Retention } from '../../config/member-options.js';

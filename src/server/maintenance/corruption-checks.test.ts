@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { utf8 } from '../../base/bytes.js';
 import { silentLogger } from '../../base/log.js';
 import type { Membership } from '../../cluster/membership.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import type { Store } from '../../mvcc/store.js';
 import { decodeAlarmRequest } from '../../wire/gen/etcdserverpb.js';
 import { CorruptionChecks } from './corruption-checks.js';

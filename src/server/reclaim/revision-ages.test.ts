@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { RevisionAges } from './revision-ages.js';
 
 test('it keeps the first sighting of each revision, back to the highest age', () => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { ABANDONED } from '../requests/propose.js';
 import { WritePacer } from './write-pacer.js';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loggerTo } from '../../base/log.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { ReadReplica } from './read-replica.js';
 
 test('a healthy replica reports at most a second of lag, even with a high limit', () => {

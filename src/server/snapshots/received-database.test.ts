@@ -8,7 +8,7 @@ import { Registry } from '../../base/metrics.js';
 import { type DiskDone, DiskError } from '../../host/host.js';
 import { MemoryDisk } from '../../host/memory/memory-disk.js';
 import { createPrng } from '../../host/prng.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { storageMetrics } from '../../storage/metrics.js';
 import { ReceivedDatabase } from './received-database.js';
 

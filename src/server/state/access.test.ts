@@ -8,7 +8,7 @@ import { SimpleTokens } from '../../auth/simple-tokens.js';
 import { Errors } from '../../base/errors.js';
 import { silentLogger } from '../../base/log.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { memoryBackends } from '../../../test/harness/memory-backend.js';
 import { newPutRequest, newRequestOp, newTxnRequest } from '../../wire/gen/etcdserverpb.js';
 import { SEED } from '../../../test/harness/run-settings.js';

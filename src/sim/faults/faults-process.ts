@@ -8,7 +8,7 @@
 // restarted: its page cache shows what no later sync would write, and no program could tell.
 
 import { DiskError } from '../../host/host.js';
-import type { QueuedEvent } from '../../host/memory/event-queue.js';
+import type { QueuedEvent } from '../world/event-queue.js';
 import type { Prng } from '../../host/prng.js';
 import type {
   DiskFaults,

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DiskError, DiskFile } from '../../host/host.js';
 import { createPrng } from '../../host/prng.js';
-import { VirtualTime } from '../../host/memory/virtual-time.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { type DiskFaults, faultAt, SimCrash } from './disk-faults.js';
 import { SimDisk } from './sim-disk.js';
 import { SimDrive } from './sim-drive.js';

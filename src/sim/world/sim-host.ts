@@ -10,7 +10,7 @@
 // over the same drive.
 
 import { assert } from '../../base/assert.js';
-import type { QueuedEvent } from '../../host/memory/event-queue.js';
+import type { QueuedEvent } from './event-queue.js';
 import type {
   Clock,
   Compression,

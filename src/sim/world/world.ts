@@ -6,7 +6,7 @@
 // seed that failed fails again, in the same event.
 
 import { assert } from '../../base/assert.js';
-import { EventQueue, type QueuedEvent } from '../../host/memory/event-queue.js';
+import { EventQueue, type QueuedEvent } from './event-queue.js';
 import { createPrng, type Prng } from '../../host/prng.js';
 import { TraceHash } from './trace-hash.js';
 

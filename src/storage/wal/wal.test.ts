@@ -16,7 +16,7 @@ import {
 import { WAL_FILL_AHEAD_BYTES, WAL_FILL_BYTES } from '../../base/limits.js';
 import { type Disk, DiskError } from '../../host/host.js';
 import { MemoryDisk } from '../../host/memory/memory-disk.js';
-import type { VirtualTime } from '../../host/memory/virtual-time.js';
+import type { VirtualTime } from '../../../test/doubles/virtual-time.js';
 
 const FIRST = '0000000000000000-0000000000000000.wal';
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');

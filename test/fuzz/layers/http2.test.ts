@@ -10,7 +10,7 @@ import { test } from 'node:test';
 import { concatBytes } from '../../../src/base/bytes.js';
 import { nodeCompression } from '../../../src/host/node/node-compression.js';
 import type { Prng } from '../../../src/host/prng.js';
-import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../../doubles/virtual-time.js';
 import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';
 import { GrpcMethods } from '../../../src/rpc/server-call.js';
 import { FrameType } from '../../../src/wire/http2/frames.js';

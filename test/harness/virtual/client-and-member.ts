@@ -18,7 +18,7 @@ import { createMemoryPasswords } from '../../../src/sim/world/memory-passwords.j
 import { nodeCompression } from '../../../src/host/node/node-compression.js';
 import { createNodeCrypto } from '../../../src/host/node/node-crypto.js';
 import { createPrng } from '../../../src/host/prng.js';
-import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../../doubles/virtual-time.js';
 import { MEMBER_DEFAULTS } from '../../../src/config/member-options.js';
 
 const PEER_URLS = ['http://127.0.0.1:2380'];

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { peerRoutes } from '../../../src/api/http/http.js';
 import type { Disk } from '../../../src/host/host.js';
-import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../../doubles/virtual-time.js';
 import type {
   PeerAddress,
   PeerAnswer,

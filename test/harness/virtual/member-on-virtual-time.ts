@@ -12,7 +12,7 @@ import { createMemoryPasswords } from '../../../src/sim/world/memory-passwords.j
 import { nodeCompression } from '../../../src/host/node/node-compression.js';
 import { createNodeCrypto } from '../../../src/host/node/node-crypto.js';
 import { createPrng } from '../../../src/host/prng.js';
-import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../../doubles/virtual-time.js';
 import { keyValuesOf } from '../../../src/mvcc/response.js';
 import type { Answer, Outcome } from '../../../src/server/state/applied.js';
 import { type Booted, boot } from '../../../src/server/boot/boot.js';

@@ -10,7 +10,7 @@ import { isEtcdError } from '../../../src/base/errors.js';
 import { silentLogger } from '../../../src/base/log.js';
 import { createNodeCrypto } from '../../../src/host/node/node-crypto.js';
 import { createPrng } from '../../../src/host/prng.js';
-import { VirtualTime } from '../../../src/host/memory/virtual-time.js';
+import { VirtualTime } from '../../doubles/virtual-time.js';
 import { memoryBackends } from '../../harness/memory-backend.js';
 import { findInteropProgram, skipWithout } from '../../harness/oracles.js';
 import { SEED } from '../../harness/run-settings.js';

@@ -4,10 +4,10 @@
 // A turn is: all events that are due now, then the end of the turn. Exceptions come out of `settle`
 // and `advance`, so a failed assertion fails the test.
 
-import { fail } from '../../base/assert.js';
-import { EventQueue } from './event-queue.js';
-import type { Clock, TimerHandle, Timers } from '../host.js';
-import { TurnQueue } from '../turn-queue.js';
+import { fail } from '../../src/base/assert.js';
+import { EventQueue } from '../../src/sim/world/event-queue.js';
+import type { Clock, TimerHandle, Timers } from '../../src/host/host.js';
+import { TurnQueue } from '../../src/host/turn-queue.js';
 
 /** 2024-01-01T00:00:00Z, so that files and answers written in tests look like real ones. */
 const WALL_START_US = 1_704_067_200_000_000;
