@@ -9,7 +9,9 @@
 //   ```js                 a part of the page's one program, with `// →`; like `ts`, it must compile as strict TypeScript
 //   ```yaml FILE          is a file that lies there from the start
 //
-// A comment of the page may have blocks, too: what readers have done before, and need not see.
+// Blocks inside an HTML comment are hidden. They may cause a fault, wait or check a result, but create
+// nothing that a visible command uses unless the page tells the reader to have it (hidden.test.ts).
+// The production pages reach their machines with `ssh m1 …` (hosts.ts).
 // `<!-- Ctrl-C -->` ends whatever goes on. All other blocks are to be looked at.
 
 import assert from 'node:assert/strict';
@@ -26,6 +28,8 @@ export interface Block {
   readonly printed: readonly string[];
   /** The name of a file; why something is not run. */
   readonly word: string;
+  /** Whether it is inside an HTML comment. */
+  readonly isHidden: boolean;
 }
 
 const STEP = /^```(\S*) *(.*)\n([\s\S]*?)^```$|^<!-- Ctrl-C -->$/gm;
@@ -61,8 +65,10 @@ export function scriptText(text: string): string {
 export function blocksOf(page: string): Block[] {
   return [...page.matchAll(STEP)].flatMap((match): Block[] => {
     const [, language, words = '', text = ''] = match;
-    const line = page.slice(0, match.index).split('\n').length + 1;
-    const common = { language: language ?? '', line, text };
+    const before = page.slice(0, match.index);
+    const line = before.split('\n').length + 1;
+    const isHidden = before.lastIndexOf('<!--') > before.lastIndexOf('-->');
+    const common = { language: language ?? '', line, text, isHidden };
     if (language === undefined) return [{ ...common, way: 'end', printed: [], word: '' }];
     const how = wayOf(language, words);
     return how === undefined ? [] : [{ ...common, ...how, printed: printedBy(text) }];

@@ -12,9 +12,11 @@ import * as library from '../../src/client/client.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
 import { findOracles, ROOT, skipWithout } from '../harness/oracles.js';
 import { hasNamespaces } from '../harness/own-namespaces.js';
+import { MINIO } from '../harness/s3-server.js';
 import { blocksOf } from './blocks.js';
 import { complaintsAboutText } from './command-words.js';
-import { MANUAL, pagesIn, sequenceOf } from './pages.js';
+import { usesHosts } from './hosts.js';
+import { MANUAL, pagesIn, SEQUENCES } from './pages.js';
 import { CoreScope } from '../../src/client/core-scope.js';
 import { Scope } from '../../src/client/scope.js';
 
@@ -28,13 +30,16 @@ const oracles = findOracles();
 const skip = hasNamespaces() ? skipWithout(oracles) : 'namespaces cannot be made here';
 
 describe('commands of the pages', { concurrency: PAGES_AT_ONCE, skip }, () => {
-  const pages = PAGES.map((name) => ({ name, count: blocksOf(read(name)).length }));
+  const alone = PAGES.filter((name) => !SEQUENCES.flat().includes(name)).map((name) => [name]);
+  const runs = [...SEQUENCES, ...alone].map((names) => ({ names, text: names.map(read).join('') }));
+  const counted = runs.map((run) => ({ ...run, count: blocksOf(run.text).length }));
   // The longest first, so that none is left alone at the end.
-  pages.sort((a, b) => b.count - a.count);
-  for (const { name } of pages.filter(({ count }) => count > 0)) {
-    if (sequenceOf(name)[0] !== name) continue;
-    test(sequenceOf(name).join(', '), async () => {
-      const { stdout } = await promisify(execFile)(process.execPath, [RUN, name]);
+  counted.sort((a, b) => b.count - a.count);
+  for (const { names, text } of counted.filter(({ count }) => count > 0)) {
+    // Importing MINIO has installed it, which a page cannot do in its network namespace.
+    const skip = usesHosts(text) && MINIO === undefined && 'MinIO is not installed';
+    test(names.join(', '), { skip }, async () => {
+      const { stdout } = await promisify(execFile)(process.execPath, [RUN, ...names]);
       console.log(stdout.trimEnd());
     });
   }

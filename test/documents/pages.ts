@@ -12,12 +12,24 @@ export function pagesIn(folder: string, recursive = false): string[] {
 
 export const MANUAL: readonly string[] = pagesIn('docs', true);
 
-/** Pages that a reader follows in this order, in one shell and with the same servers. */
-const SEQUENCES: readonly (readonly string[])[] = [
+const DEPLOY = 'docs/start/DEPLOY.md';
+const PRODUCTION = 'docs/deploying/PRODUCTION.md';
+const operating = (...names: string[]): string[] =>
+  names.map((name) => `docs/operating/${name}.md`);
+
+/**
+ * Pages that run in this order, in one shell and with the same servers. The operating pages share the cluster
+ * of PRODUCTION.md to save time. Each must also pass directly after that page, as run-page.ts runs it.
+ */
+export const SEQUENCES: readonly (readonly string[])[] = [
   ['docs/start/GETTING_STARTED.md', 'docs/start/TOUR.md'],
+  [DEPLOY, PRODUCTION, ...operating('OPERATIONS', 'TRAFFIC', 'DISASTER_RECOVERY')],
+  [PRODUCTION, ...operating('COPY_KEYS', 'AUTH', 'CLUSTER', 'BACKUP', 'DISK_DAMAGE')],
 ];
 
-/** The pages that run together with `name`, in order. */
-export function sequenceOf(name: string): readonly string[] {
-  return SEQUENCES.find((names) => names.includes(name)) ?? [name];
+/** The pages that a reader has followed before `name`, in order. */
+export function prerequisitesOf(name: string): readonly string[] {
+  const sequence = SEQUENCES.find((names) => names.includes(name)) ?? [name];
+  const before = sequence.slice(0, sequence.indexOf(name));
+  return before.includes(PRODUCTION) ? [PRODUCTION] : before;
 }
