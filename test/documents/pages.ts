@@ -23,8 +23,12 @@ const operating = (...names: string[]): string[] =>
  */
 export const SEQUENCES: readonly (readonly string[])[] = [
   ['docs/start/GETTING_STARTED.md', 'docs/start/TOUR.md'],
-  [DEPLOY, PRODUCTION, ...operating('OPERATIONS', 'TRAFFIC', 'DISASTER_RECOVERY')],
-  [PRODUCTION, ...operating('COPY_KEYS', 'AUTH', 'CLUSTER', 'BACKUP', 'DISK_DAMAGE')],
+  [DEPLOY, PRODUCTION, ...operating('BACKUP', 'DISASTER_RECOVERY')],
+  // The salvage of DISK_DAMAGE.md is complete only with the whole history in the WAL, so no restore precedes it.
+  [
+    PRODUCTION,
+    ...operating('COPY_KEYS', 'OPERATIONS', 'TRAFFIC', 'AUTH', 'CLUSTER', 'DISK_DAMAGE'),
+  ],
 ];
 
 /** The pages that a reader has followed before `name`, in order. */
