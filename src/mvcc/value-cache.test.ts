@@ -221,3 +221,20 @@ test('single gets cache a small value only if its page has overflow, which the p
     assert.equal(world.metrics.valueCacheHits.value, hits);
   }
 });
+
+test('a large value that is a good part of its page is cached as a view of it', () => {
+  const world = worldOf(10, 5000);
+  const record = world.range('k3').kvs.find((chunk) => chunk.length > 5000);
+  assert.equal(record.buffer.byteLength % 4096, 0);
+});
+
+test('values of earlier revisions are not offered to the cache', () => {
+  const world = new MvccWorld(boltBackends());
+  world.put('large', 'v'.repeat(36_000));
+  world.put('small', 'v'.repeat(600));
+  const revision = world.store.currentRevision;
+  for (const key of ['large', 'small']) world.put(key, 'new');
+  world.commit();
+  assert.equal(world.texts('a', 'z', { revision }).length, 2);
+  assert.equal(world.metrics.valueCacheMisses.value, 0);
+});

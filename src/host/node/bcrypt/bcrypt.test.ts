@@ -36,13 +36,27 @@ test('the versions of a hash match, and malformed hashes do not', () => {
 });
 
 test('all hashes run on one WebAssembly instance', (t) => {
-  const instances = t.mock.method(globalThis.WebAssembly, 'Instance');
+  const { Instance } = globalThis.WebAssembly;
+  const counted = [];
+  t.mock.method(globalThis.WebAssembly, 'Instance', function Counting(module) {
+    const exports = { ...new Instance(module).exports };
+    for (const name of ['bcrypt', 'bcrypt_verify']) counted.push(t.mock.method(exports, name));
+    return { exports };
+  });
   const bcrypt = new Bcrypt();
   assert.ok(bcrypt.matches('a', bcrypt.hash('a', 4)));
   assert.deepEqual(
-    instances.mock.calls.map(({ error }) => error),
-    [undefined],
+    counted.map(({ mock }) => mock.callCount()),
+    [1, 1],
   );
+});
+
+test('it works if no instance can be created', (t) => {
+  t.mock.method(globalThis.WebAssembly, 'Instance', function Failing() {
+    throw new RangeError('Out of memory: Cannot allocate Wasm memory for new instance');
+  });
+  const bcrypt = new Bcrypt();
+  assert.ok(bcrypt.matches('a', bcrypt.hash('a', 4)));
 });
 
 test('it works without WebAssembly', () => {
