@@ -216,8 +216,10 @@ export class RaftHandler {
     const from = parseId(exchange.header('x-server-from') ?? '');
     if (from === undefined || host.isRemoved(from)) return undefined;
     const url = exchange.header('x-peerurls')?.split(',').find(isPeerUrl);
-    const isRefused = host.onGreeting?.(from, greetingOf(exchange), false, url) === false;
-    return isRefused ? FOREIGN : undefined;
+    if (host.onGreeting?.(from, greetingOf(exchange), false, url) !== false) return undefined;
+    // The host reports a conflict with the member itself.
+    if (!host.blocks?.(from)) logRejectedRequest(this.local, exchange, OTHER_HISTORY);
+    return FOREIGN;
   }
 
   /** A member that we do not know yet can be answered nevertheless. */

@@ -5,7 +5,9 @@
 import { hex, type MemberId } from '../base/units.js';
 import { SERVER_VERSION, versionText } from '../base/version.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
+import { hostAndPort } from '../wire/ip-address.js';
 import { type LocalMember, MIN_CLUSTER_VERSION } from './local-member.js';
+import { OTHER_HISTORY } from './ports.js';
 
 export interface Rejection {
   readonly request: 'stream' | 'post';
@@ -31,6 +33,7 @@ const RECEIVER_MESSAGES = new Map([
   ['to field mismatch', 'ignored streaming request; ID mismatch'],
   ['error reading raft message', 'failed to read Raft message'],
   ['error unmarshalling raft message', 'failed to unmarshal Raft message'],
+  [OTHER_HISTORY, "rejected a second process that has a connected member's ID and another history"],
 ]);
 
 const SENDER_MESSAGES = {
@@ -51,6 +54,7 @@ const SENDER_MESSAGES = {
 export function logRejectedRequest(local: LocalMember, exchange: HttpExchange, body: string): void {
   const header = (name: string): string => (exchange.header(name) ?? '').slice(0, FIELD_LENGTH_MAX);
   const from = header('x-server-from');
+  const { address } = exchange.peer;
   const message = RECEIVER_MESSAGES.get(body) ?? 'rejected request from remote peer';
   local.throttledLog.write({ message, source: from }, () => ({
     ...localFields(local),
@@ -61,6 +65,7 @@ export function logRejectedRequest(local: LocalMember, exchange: HttpExchange, b
     'remote-peer-server-minimum-cluster-version': header('x-min-cluster-version'),
     'remote-peer-cluster-id': header('x-etcd-cluster-id'),
     'remote-peer-urls': header('x-peerurls'),
+    ...(address.kind === 'tcp' && { 'remote-addr': hostAndPort(address) }),
     ...(header('x-raft-to') !== '' && {
       'remote-peer-id-from': from,
       'remote-peer-id-header': header('x-raft-to'),

@@ -428,3 +428,27 @@ test('the log stands in for the terms that another program has applied', () => {
     [true, false, false, true, true, true],
   );
 });
+
+test('a second process with the ID of a connected member is refused, and that member stays', () => {
+  const member = new Member('origin:0 2@5 2@8', '1 2l');
+  member.raft.role = 'StateLeader';
+  member.greet(2, SERVED);
+  const foreign = standingText(standingOf(RESTORED, { role: 'leader' }));
+  const dials = () => member.admission.onGreeting(2n, foreign, false);
+  assert.deepEqual(
+    [dials(), member.blocks(2), member.lines, member.errors],
+    [false, false, [], []],
+  );
+  member.raft.role = 'StateFollower';
+  member.connected.delete(2n);
+  assert.deepEqual([dials(), member.blocks(2)], [false, true]);
+  member.greet(2, SERVED);
+  assert.deepEqual([dials(), member.blocks(2)], [false, false]);
+  assert.deepEqual([member.greet(2, RESTORED), member.blocks(2)], [false, true]);
+});
+
+test('a restored member follows a Go etcd leader that was added while it was down', () => {
+  const member = new Member(`${RESTORED} 2@5`);
+  const blocked = (lead) => Object.assign(member.raft, { lead }) && member.blocks(4);
+  assert.deepEqual([0n, 4n, 2n].map(blocked), [false, false, true]);
+});

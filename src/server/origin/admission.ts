@@ -21,7 +21,8 @@ import { Survey, type SurveyPorts } from './survey.js';
 /** A refused peer dials ten times per second, and a candidate campaigns within two election timeouts. */
 const GONE_ELECTIONS = 3;
 
-export interface AdmissionPorts extends Omit<SurveyPorts, 'own' | 'standingOf' | 'onDifferent'> {
+export interface AdmissionPorts
+  extends Omit<SurveyPorts, 'own' | 'lead' | 'standingOf' | 'onDifferent'> {
   readonly raft: Raft;
   readonly paths: DataDirPaths;
   readonly metrics: Pick<MemberMetrics['server'], 'foreignPeer' | 'foreignPeerRevision'>;
@@ -54,6 +55,7 @@ export class Admission {
     this.survey = new Survey({
       ...ports,
       own: () => this.standing(),
+      lead: () => ports.raft.lead,
       standingOf: (id) => (this.standings.has(id) ? (this.standings.get(id) ?? 'none') : undefined),
       onDifferent: (id, reason, revision) => this.record(id, reason, revision, false),
     });
@@ -68,9 +70,11 @@ export class Admission {
   onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean, url = '?'): boolean {
     const theirs = this.survey && parseStanding(greeting);
     const isMember = this.ports.state().membership.member(id) !== undefined;
+    const reason = theirs && checkStanding(this.ports.raft, this.standing(), theirs);
+    // A second process with the ID, such as a test of a restore, says nothing about the connected member.
+    if (reason && !isStream && this.ports.isConnected(id) && !this.conflicts.has(id)) return false;
     const isKnown = isMember || this.standings.has(id);
     if (isKnown || this.standings.size < PEER_REMOTES_MAX) this.standings.set(id, theirs);
-    const reason = theirs && checkStanding(this.ports.raft, this.standing(), theirs);
     if (theirs === undefined || reason === undefined) {
       const isOver = this.conflicts.get(id)?.isFromMessage ? isStream : !this.survey?.blocks(id);
       if (isOver) this.forget(id);

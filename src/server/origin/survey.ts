@@ -35,6 +35,7 @@ export interface SurveyPorts {
   readonly read: (answer: ReadAnswer) => void;
   readonly isConnected: (id: MemberId) => boolean;
   readonly own: () => Standing;
+  readonly lead: () => MemberId;
   /** Undefined until the peer has connected. */
   readonly standingOf: (id: MemberId) => Standing | 'none' | undefined;
   readonly onDifferent: (id: MemberId, reason: string, revision?: number) => void;
@@ -62,7 +63,7 @@ export class Survey {
   /** HOT: bench/load. Whether the peer is not known to have the restored data. */
   blocks(id: MemberId): boolean {
     if (this.restoredRevision === 0 || this.accepted.has(id)) return false;
-    const { state, own, standingOf } = this.ports;
+    const { state, own, lead, standingOf } = this.ports;
     const { membership } = state();
     const theirs = standingOf(id);
     if (typeof theirs === 'object' && (theirs.history.origin || theirs.commit.index === 0))
@@ -73,7 +74,7 @@ export class Survey {
     // A member that was added after the restore has no name yet, and gets its data from a leader.
     if (member !== undefined) return member.name !== '' || !hasHadLeader(standing);
     // The old cluster may have had more members, but a leader may also have been added meanwhile.
-    const isSuspect = !hasHadLeader(standing) || standing.role !== 'leaderless';
+    const isSuspect = !hasHadLeader(standing) || (lead() !== 0n && lead() !== id);
     return isSuspect && membership.removedIds().length === 0;
   }
 
