@@ -106,6 +106,24 @@ test('the same files are the same object; new ones count at once, halves of them
   assert.equal(credentials.server(['h2']), second);
 });
 
+test('the CA file and the key pair are each reloaded while the other is broken', () => {
+  for (const side of ['server', 'client']) {
+    const world = new World();
+    const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });
+    const read = () => credentials[side]([], []);
+    const used = () => [read().certificatePem, read().caPem];
+    assert.deepEqual(used(), [serverPem, caPem]);
+    world.write('/server.pem', clientPem);
+    world.write('/ca.pem', addressPem);
+    assert.deepEqual(used(), [serverPem, addressPem]);
+    assert.equal(read(), read());
+    world.write('/ca.pem', '');
+    assert.deepEqual(used(), [serverPem, addressPem]);
+    world.write('/server.key', clientKeyPem);
+    assert.deepEqual(used(), [clientPem, addressPem]);
+  }
+});
+
 test('a CA file with an incomplete certificate is used, with one warning', () => {
   const world = new World();
   const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });

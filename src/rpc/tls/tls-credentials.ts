@@ -160,7 +160,8 @@ export class TlsCredentials {
 
   /** For a handshake that begins now; a text says why there can be none. */
   server(alpn: readonly string[]): TlsServerOptions | string {
-    return this.latest(this.servers, alpn.join(), this.readServer(alpn));
+    const read = this.readServer(alpn);
+    return this.latest(this.servers, alpn.join(), read, () => this.readServerPair());
   }
 
   /**
@@ -169,7 +170,9 @@ export class TlsCredentials {
    */
   client(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
     const key = `${hosts.join()} ${alpn.join()}`;
-    return this.latest(this.clients, key, this.readClient(hosts, alpn));
+    return this.latest(this.clients, key, this.readClient(hosts, alpn), () =>
+      this.readClientPair(),
+    );
   }
 
   /** Of the certificates that a handshake would use now. Logs those that need attention. */
@@ -231,12 +234,11 @@ export class TlsCredentials {
 
   private readServer(alpn: readonly string[]): TlsServerOptions | string {
     const { certPath, keyPath, trustedCaPath, requiresClientCertificate } = this.options;
-    const { disk } = this.ports.host;
     if (certPath === '' && keyPath === '' && this.selfSigned === undefined) return NOT_PRESENTED;
     if (this.selfSigned === undefined && (certPath === '' || keyPath === '')) {
       return `KeyFile and CertFile must both be present[key: ${keyPath}, cert: ${certPath}]`;
     }
-    const pair = this.selfSigned?.read() ?? readPair(disk, { certPath, keyPath });
+    const pair = this.readServerPair();
     if (typeof pair === 'string') return pair;
     const authorities = this.cas.read();
     if (typeof authorities === 'string') return authorities;
@@ -246,6 +248,10 @@ export class TlsCredentials {
       ...(authorities !== undefined && { caPem: authorities.text }),
       requireClientCertificate: requiresClientCertificate || trustedCaPath !== '',
     };
+  }
+
+  private readServerPair(): PemPair | string {
+    return this.selfSigned?.read() ?? readPair(this.ports.host.disk, this.options);
   }
 
   private readClient(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
@@ -297,6 +303,7 @@ export class TlsCredentials {
     known: Map<string, Options>,
     key: string,
     read: Options | string,
+    readOwnPair: () => PemPair | string | undefined,
   ): Options | string {
     const former = known.get(key);
     if (typeof read !== 'string' && former !== undefined && isSame(read, former)) return former;
@@ -314,7 +321,13 @@ export class TlsCredentials {
       });
       this.warned = complaint;
     }
-    return former;
+    // A broken pair must not keep a removed CA trusted, nor a broken CA file hold back a renewal.
+    const cas = this.cas.read();
+    const part = typeof cas === 'string' ? readOwnPair() : cas && { caPem: cas.text };
+    const mixed = typeof part === 'object' ? { ...former, ...part } : former;
+    if (isSame(mixed, former) || this.loadError(mixed) !== undefined) return former;
+    known.set(key, mixed);
+    return mixed;
   }
 
   private loadError(read: TlsServerOptions | TlsClientOptions): string | undefined {
