@@ -55,6 +55,7 @@ function choiceOf({
   wrongDigest = [],
   hasOlder = true,
   pages = {},
+  wal = {},
 }) {
   const bytes = fileOf({ ...PAGES, ...pages });
   const checksums = checksumsOf(bytes);
@@ -69,6 +70,7 @@ function choiceOf({
     return unstamped.includes(page) ? { source, page } : { source, page, digest, checksums };
   });
   const log = {
+    ...wal,
     missing: ({ from, to }) => missing.filter((span) => span.from >= from && span.to <= to),
   };
   const directory = {
@@ -148,6 +150,16 @@ for (const [title, options, expected] of [
     },
     'an unreferenced root of the database, page 10, up to 8',
   ],
+  ...[
+    ['a root from before a restore is passed over', {}, 8, 'page 10'],
+    ['without a lower root, one beyond the WAL counts', {}, 0, 'page 9'],
+    ['a root may be beyond a WAL that has lost its end', { openEnd: 'torn' }, 8, 'page 9'],
+    ['a root may be beyond a WAL without a restore', { startsEmpty: true }, 8, 'page 9'],
+  ].map(([title, wal, index, page]) => [
+    title,
+    { wal, lost: [2, 3], pages: { 9: rootOf(9, 5), 10: rootOf(index, 5) } },
+    `an unreferenced root of the database, ${page}, up to 8`,
+  ]),
   [
     'no root is left',
     { lost: [2, 3], pages: { 9: rootOf(0, 5) } },

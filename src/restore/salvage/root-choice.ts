@@ -54,8 +54,13 @@ export function chooseRoot(directory: DirectorySurvey, received: readonly DiskFi
   if (!hasSameDamage) consider(older, 'the previous commit of the database');
   for (const file of received)
     consider(rootsOf(new PageSource(file, progress), undefined).at(0), file.path);
-  if (best.survey.index === undefined)
-    consider(findRoot(newest.root.source), 'an unreferenced root of the database');
+  if (best.survey.index === undefined) {
+    // A restore restarts the indexes, and leaves the roots of the old cluster in free pages.
+    const indexMax = log.startsEmpty || log.openEnd !== undefined ? Infinity : lastIndex;
+    const { source } = newest.root;
+    const root = findRoot(source, indexMax) ?? findRoot(source, Infinity);
+    consider(root, 'an unreferenced root of the database');
+  }
   return best;
 }
 
@@ -81,7 +86,7 @@ function withCorrectedBits(original: RootSurvey): RootSurvey {
   return original;
 }
 
-function findRoot(source: PageSource): Root | undefined {
+function findRoot(source: PageSource, indexMax: number): Root | undefined {
   let best: { page: number; index: number } | undefined;
   for (const { page, elements } of source.leaves(() => true)) {
     const meta = elements.find(({ key, isBucket }) => isBucket && key === 'meta')?.value;
@@ -89,7 +94,7 @@ function findRoot(source: PageSource): Root | undefined {
     const settings = elementsOf(meta.subarray(BUCKET_HEADER_BYTES));
     const stored = settings.find(({ key }) => key === 'consistent_index')?.value;
     const index = stored?.length === 8 ? readU64BigEndian(stored, 0) : 0;
-    if (index > (best?.index ?? 0)) best = { page, index };
+    if (index > (best?.index ?? 0) && index <= indexMax) best = { page, index };
   }
   return best && rootAt(source, best.page);
 }
