@@ -140,6 +140,12 @@ export class Defragmentations {
     return nowMs < this.hasSpaceUntilMs;
   }
 
+  /** What the database may take of a disk that is too small for a defragmentation. The WAL needs the rest. */
+  spareDiskBytes(): number {
+    const { host, options } = this.member;
+    return host.disk.freeBytes(this.dbPath) - options.walSegmentBytes;
+  }
+
   private diskSpaceError(): string | undefined {
     const { host, options, state } = this.member;
     const usedBytes = state.backend.sizeInUseBytes() - state.backend.pendingBytes();

@@ -16,6 +16,7 @@ import { SpaceControl, type SpacePorts } from './space-control.js';
 interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
   readonly paths: DataDirPaths;
   readonly propose: SpacePorts['propose'];
+  readonly followsGoEtcd: SpacePorts['followsGoEtcd'];
   readonly askPeer: AskPeer;
   /** Begins a new WAL segment, and takes a snapshot once an entry in it is applied. */
   readonly renewLog: (onSegment: () => void) => void;
@@ -30,7 +31,7 @@ export class Housekeeping {
 
   constructor(
     member: MaintainedMember,
-    { paths, propose, askPeer, walExtent, renewLog }: HousekeepingPorts,
+    { paths, propose, followsGoEtcd, askPeer, walExtent, renewLog }: HousekeepingPorts,
   ) {
     const { options } = member;
     this.defragmentations = new Defragmentations(member, paths.dbPath);
@@ -42,7 +43,8 @@ export class Housekeeping {
       options.retention &&
       new AutoCompaction(member, new RetentionFile(member, paths.memberDir), options.retention);
     const { defragmentations, compaction: autoCompaction } = this;
-    this.space = new SpaceControl(member, { propose, defragmentations, autoCompaction });
+    const spacePorts = { propose, followsGoEtcd, defragmentations, autoCompaction };
+    this.space = new SpaceControl(member, spacePorts);
     this.corruption = new CorruptionChecks(member, askPeer);
   }
 

@@ -24,6 +24,8 @@ const RETRY_MS = 1000;
 export interface SpacePorts extends Pick<WritePacerPorts, 'propose'> {
   readonly defragmentations: Defragmentations;
   readonly autoCompaction: AutoCompaction | undefined;
+  /** Whether this member is a voter whose leader is known to be Go etcd. */
+  readonly followsGoEtcd: () => boolean;
 }
 
 export class SpaceControl {
@@ -39,7 +41,7 @@ export class SpaceControl {
   /** Undefined from a defragmentation until the next estimate. */
   private denseOverhead: number | undefined = 1;
   private hasWrite = false;
-  private wasLeader = false;
+  private isLeader = false;
   /** Since the last plan. */
   private writtenBytes = 0;
   private allowanceBytes = Infinity;
@@ -110,8 +112,9 @@ export class SpaceControl {
     const nowMs = this.nowMs();
     this.measure(nowMs);
     // The writes of an earlier leader were measured by that leader's quota.
-    if (this.member.isLeader() && !this.wasLeader) this.hasWrite = false;
-    this.wasLeader = this.member.isLeader();
+    const isLeader = this.member.isLeader() || (!!this.pacer && this.ports.followsGoEtcd());
+    if (isLeader && !this.isLeader) this.hasWrite = false;
+    this.isLeader = isLeader;
     const facts = this.facts(nowMs);
     const plan = plans.planSpace(facts);
     this.hasWrite &&= plan.isFull;
@@ -149,6 +152,8 @@ export class SpaceControl {
   private sizes(): plans.SpaceSizes {
     const { backend, store, alarms } = this.member.state;
     const history = this.report && store.historySizes(QUOTA_SHARES.step * this.quotaBytes);
+    const { defragmentations } = this.ports;
+    const hasDiskSpace = history !== undefined && defragmentations.hasDiskSpace(this.nowMs());
     return {
       quotaBytes: this.quotaBytes,
       fileBytes: backend.sizeBytes(),
@@ -160,7 +165,8 @@ export class SpaceControl {
         history: history.stepsAfter(store.compactRevision),
         estimate: this.estimate,
         denseOverhead: this.denseOverhead ?? 1,
-        hasDiskSpace: this.ports.defragmentations.hasDiskSpace(this.nowMs()),
+        hasDiskSpace,
+        spareDiskBytes: hasDiskSpace ? Infinity : defragmentations.spareDiskBytes(),
       },
     };
   }
@@ -173,7 +179,7 @@ export class SpaceControl {
     return {
       ...sizes,
       options: member.options,
-      isLeader: member.isLeader(),
+      isLeader: this.isLeader,
       hasWrite: this.hasWrite,
       isDelaying: this.pacer?.isDelaying ?? false,
       floorRevision: this.ages.revisionAt(FLOOR_AGE_MS) ?? 0,

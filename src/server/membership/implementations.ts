@@ -1,4 +1,4 @@
-// Finds out whether every member is etcd-ts, for the requests that would damage a Go etcd member.
+// Finds out which members are etcd-ts, for the requests that would damage a Go etcd member and for --auto-reclaim.
 //
 // A member can be replaced by another program only by a restart. So an answer holds while the peer
 // connection lasts, and while the member is down.
@@ -53,6 +53,14 @@ export class Implementations {
     };
     for (const member of unknown) this.ask(member, answered);
     answered();
+  }
+
+  /** False until the member has responded. Asks a connected member that has not. */
+  isGoEtcd(id: MemberId): boolean {
+    const verdict = this.verdictOf(id);
+    const isDue = verdict === undefined && this.waiting.length === 0;
+    if (isDue && this.ports.activeSinceUs(id) !== undefined) this.check(() => undefined);
+    return verdict === false;
   }
 
   private others(): MemberRecord[] {

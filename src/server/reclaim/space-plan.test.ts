@@ -15,6 +15,7 @@ function factsOf({ live = 100, history = 0, waste = 0, free = 0, pendingBytes = 
     history: steps.map((sizeBytes, i) => ({ revision: i + 1, sizeBytes })),
     denseOverhead: given.dense ?? 1,
     hasDiskSpace: !given.noDisk,
+    spareDiskBytes: given.noDisk ? (given.spare ?? -1) : Infinity,
   };
   if (!given.unmeasured) reclaim.estimate = estimateLive(usedBytes, reclaim);
   return {
@@ -58,7 +59,8 @@ const DECISIONS = {
   ],
   allowanceBytes: [
     [{ history: 900, pendingBytes: 300 }, 100],
-    [{ history: 900, noDisk: true, isLeader: false }, -90],
+    [{ history: 900, noDisk: true }, -90],
+    [{ history: 900, noDisk: true, isLeader: false, floorRevision: 80 }, 710],
     [{ history: 1900, isLeader: false, floorRevision: 150 }, 600],
     [{ live: 250, history: 250, waste: 500, isLeader: false }, 600],
     [{ live: 940, history: 200 }, -40],
@@ -158,6 +160,8 @@ const DECISIONS = {
     [{ history: 800, free: 99, noDisk: true }, false],
     [{ history: 800, free: 100, noDisk: true }, true],
     [{ history: 810, free: 500, noDisk: true }, false],
+    [{ history: 900, noDisk: true, spare: 100 }, false],
+    [{ history: 900, noDisk: true, spare: 101 }, true],
     [{ free: FILE_MAX - 201 }, true],
     [{ free: FILE_MAX - 200 }, false],
   ],

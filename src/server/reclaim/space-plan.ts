@@ -29,7 +29,7 @@ export const QUOTA_SHARES = {
   tight: 0.8,
   /** From here on, history is measured and the retention does not wait for its timer. */
   pressure: 0.5,
-  /** If the file cannot exceed the quota, a compaction must begin in time to finish below it. */
+  /** If the file could not be shrunk again, a compaction begins in time to finish below the quota. */
   hardLimit: 0.85,
   /** A file of this size is worth a defragmentation, and live data of this size no delay. */
   full: 0.95,
@@ -69,6 +69,8 @@ export interface ReclaimFacts {
   readonly denseOverhead: number;
   /** Whether the disk could take a defragmentation. */
   readonly hasDiskSpace: boolean;
+  /** How much the file may grow without filling the disk. */
+  readonly spareDiskBytes: number;
 }
 
 export interface SpaceSizes {
@@ -86,6 +88,7 @@ export interface SpaceSizes {
 
 export interface SpaceFacts extends SpaceSizes {
   readonly options: Pick<MemberOptions, 'autoDefragRatio' | 'autoDefragMinBytes'>;
+  /** Also on each voter whose leader is Go etcd, which reclaims nothing. */
   readonly isLeader: boolean;
   /** Whether a put, a transaction or a lease grant was applied since the database last had space. */
   readonly hasWrite: boolean;
@@ -151,9 +154,12 @@ export function fits(sizes: SpaceSizes, costBytes: number): boolean {
 }
 
 /** The size at which the file is full, whatever it contains. */
-export function fileBytesMax({ quotaBytes, reclaim }: SpaceSizes, reusesPages = false): number {
-  const mayExceed = reusesPages || reclaim?.hasDiskSpace;
-  return mayExceed ? quotaBytes + Math.max(quotaBytes, EXCESS_BYTES_MIN) : quotaBytes;
+export function fileBytesMax(sizes: SpaceSizes, reusesPages = false): number {
+  const { quotaBytes, fileBytes, reclaim } = sizes;
+  if (reclaim === undefined) return quotaBytes;
+  const diskBytes = reusesPages ? Infinity : fileBytes + reclaim.spareDiskBytes;
+  const excessBytes = Math.max(quotaBytes, EXCESS_BYTES_MIN);
+  return Math.min(Math.max(quotaBytes, diskBytes), quotaBytes + excessBytes);
 }
 
 export function usedBytes({ inUseBytes, pendingBytes }: SpaceSizes): number {
@@ -203,7 +209,7 @@ function delayBytes(facts: SpaceFacts): number {
   const markBytes = reclaim.hasDiskSpace
     ? QUOTA_SHARES.delay * quotaBytes
     : limit + HARD_DELAY_SHARE * (quotaBytes - limit);
-  if (facts.isLeader || !reclaim.hasDiskSpace) return markBytes;
+  if (facts.isLeader) return markBytes;
   // Nor does it free history that the leader chooses to keep.
   return markBytes + reclaim.estimate.overhead * bytesUpTo(reclaim.history, facts.floorRevision);
 }

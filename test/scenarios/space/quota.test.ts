@@ -3,9 +3,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../../src/base/errors.js';
+import { IMPLEMENTATION_PATH } from '../../../src/server/membership/implementations.js';
 import * as pb from '../../../src/wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../../src/wire/internal-raft-request.js';
-import { ClusterOnVirtualTime } from '../../harness/virtual/cluster-on-virtual-time.js';
+import {
+  ClusterOnVirtualTime,
+  startedCluster,
+  urlOf,
+} from '../../harness/virtual/cluster-on-virtual-time.js';
 import { startedMember } from '../../harness/virtual/member-on-virtual-time.js';
 
 const QUOTA = { quotaBackendBytes: 1e6 };
@@ -198,6 +203,35 @@ test('a follower with a lower quota neither discards history nor delays writes, 
     assert.equal(member.running().metrics.server.reclaimActions.of('write-delay').value, 0);
     assert.equal(logged(member, 'the leader keeps more history'), 1);
   }
+});
+
+test('a follower without disk space for a defragmentation neither fails nor delays writes', () => {
+  const cluster = startedCluster(undefined, ON);
+  const member = cluster.follower();
+  member.disk.freeBytes = () => 1.5 * member.running().options.walSegmentBytes + 5e5;
+  rewrite(member, 150, 5);
+  assert.match(member.lines.join(), /disk-full/);
+  assert.equal(member.running().metrics.server.reclaimActions.of('write-delay').value, 0);
+});
+
+test('the followers of a Go etcd leader discard history in its place', () => {
+  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], ON);
+  const initialCluster = new Map(['a', 'b', 'c'].map((name) => [name, [urlOf(name)]]));
+  const go = cluster.add('a', { initialCluster, quotaBackendBytes: 2e6 });
+  for (const member of cluster.members.values()) {
+    const { askPeer } = member;
+    member.askPeer = (question, done) =>
+      askPeer(question, (answer) => {
+        const isGo = question.path === IMPLEMENTATION_PATH && question.url === urlOf('a');
+        done(isGo ? { ...answer, status: 404 } : answer);
+      });
+  }
+  cluster.start();
+  const { leadership } = cluster.leader().running().administration;
+  leadership.choose(go.running().localId, () => undefined);
+  go.time.advance(5000);
+  rewrite(go, 200, 5);
+  assert.ok(go.running().isLeader() && keptOf(go) > 35 && keptOf(go) < 50, `${keptOf(go)}`);
 });
 
 test('a new leader with a lower quota discards history only at the next write', () => {
