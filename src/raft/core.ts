@@ -107,7 +107,9 @@ export class Core {
       // Proposals and reads are for whoever leads, in whatever term.
       if (type !== Kind.prop && type !== Kind.readIndex) message.term = this.term;
     }
-    if (type === Kind.appResp || type === Kind.voteResp || type === Kind.preVoteResp) {
+    // A rejection promises nothing, and a member that applies ahead needs the missing entries now.
+    const waitsForDisk = type === Kind.appResp && !(message.reject && this.log.appliesAhead);
+    if (waitsForDisk || type === Kind.voteResp || type === Kind.preVoteResp) {
       this.messagesAfterAppend.push(message);
       return;
     }
