@@ -164,3 +164,41 @@ test('the stalled voter can be removed, and a healthy one cannot', () => {
     assert.equal((await api.memberRemove({ id: stalled })).members.length, 2);
   });
 });
+
+scenario('a member that cannot apply sends renewals to the new leader', 3, async (cluster) => {
+  const [leader, stalled] = [cluster.leader(), cluster.follower()];
+  const next = cluster.members.find((one) => one !== leader && one !== stalled);
+  const writer = clientOf(cluster, leader);
+  const session = await clientOf(cluster, stalled).openSession({ ttlSeconds: 6 });
+  await cluster.blockApply(stalled, writer, 60_000);
+  const { header } = await clientOf(cluster, next).rpc.maintenance.status({});
+  await writer.rpc.maintenance.moveLeader({ targetId: header.memberId });
+  await cluster.sleep(20_000);
+  assert.deepEqual([cluster.leader(), session.signal.aborted], [next, false]);
+});
+
+scenario('a member that cannot apply takes no lock for a call that fails', 3, async (cluster) => {
+  const [healthy, stalled] = [cluster.leader(), cluster.follower()].map((one) =>
+    clientOf(cluster, one),
+  );
+  const [first, second] = await times(2, () => healthy.openSession({ ttlSeconds: 600 }));
+  cluster.inject(cluster.follower(), 'hung WAL', 60_000);
+  for (let i = 0; i < 4; i++) await healthy.kv.put('k', new Uint8Array(1_100_000));
+  await healthy.kv.put('k', 'v');
+  await cluster.sleep(2000);
+  const lock = ({ rpc }, { id }) => rpc.lock.lock({ name: 'job', lease: id }, { timeoutMs: 2000 });
+  await assert.rejects(lock(stalled, first), /deadline/);
+  await lock(healthy, second);
+});
+
+scenario('a stalled member catches up after it has lost appends', 3, async (cluster) => {
+  const [leader, stalled] = [cluster.leader(), cluster.follower()];
+  await stall(cluster, 60_000);
+  cluster.cutOff(stalled.name, 7000);
+  for (let i = 0; i < 14; i++) {
+    await clientOf(cluster, leader).kv.put('k', `${i}`);
+    await cluster.sleep(500);
+  }
+  await cluster.sleep(3000);
+  assert.equal((await clientOf(cluster, stalled).kv.get('k', { timeoutMs: 1000 })).text, '13');
+});

@@ -86,6 +86,7 @@ export class ReplicatedLog {
   /** The leader that `onLeader` last reported. */
   private lead = NO_MEMBER;
   private isLeaderRemoved = false;
+  private wasBlocked = false;
 
   constructor(ports: ReplicatedLogPorts) {
     const { raft, raftLog, snapshotIndex } = ports.booted;
@@ -223,8 +224,12 @@ export class ReplicatedLog {
     this.ports.booted.metrics.server.walLag.value = Math.max(0, committedIndex - stableIndex);
     this.driver.tick();
     this.failover?.tick();
-    // Raft's output can wait for the disk indefinitely, but a deposed leader must stop renewing leases.
-    if (this.lead === this.raft.id && this.driver.isBlocked()) this.onLeader(this.raft.lead);
+    // Raft's output can wait for the disk indefinitely, but lease renewals must reach the current leader.
+    // That output omits a leader that was lost and found again meanwhile, so one more tick follows.
+    const isBlocked = this.driver.isBlocked();
+    const { lead, id } = this.raft;
+    if ((isBlocked || this.wasBlocked) && lead !== id) this.onLeader(lead);
+    this.wasBlocked = isBlocked;
   }
 
   /** Schedules `flushRequests` and Raft's output for the end of this event-loop iteration. */
