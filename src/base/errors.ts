@@ -69,6 +69,11 @@ export const STALE_REPLICA: EtcdError = etcdError(
   'etcdserver: read replica is cut off or too far behind',
 );
 
+export const FOREIGN_MEMBER: EtcdError = etcdError(
+  Code.unavailable,
+  'etcdserver: this member has another history than the leader; run etcdctl doctor',
+);
+
 /** The request had no effect, so any request may be repeated. */
 export const STALLED_MEMBER: EtcdError = etcdError(
   Code.unavailable,

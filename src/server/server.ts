@@ -148,6 +148,7 @@ export class Server {
       actions: this.actions,
       replica: this.replica,
       storage: this.replication.storageHealth,
+      isForeign: () => this.isLeaderless() && this.replication.admission.hasLedConflict(),
     });
     this.adopt(this.state);
     this.administration = this.makeAdministration();
@@ -458,7 +459,10 @@ export class Server {
       propose: (entries) => this.replication.propose(entries),
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
-      takesProposals: () => this.replication.takesProposals() && !this.ownRemoval.isReportedByPeer,
+      takesProposals: () =>
+        this.replication.takesProposals() &&
+        !this.replication.storageHealth.blocksApply &&
+        !this.ownRemoval.isReportedByPeer,
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
     });
   }

@@ -10,7 +10,7 @@
 // election ends none. Source: etcd server/etcdserver/api/v3rpc/{interceptor,util}.go.
 
 import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
-import { type EtcdError, Errors, STALE_REPLICA } from '../../base/errors.js';
+import { type EtcdError, Errors, STALLED_MEMBER } from '../../base/errors.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { CallKind, RunningCall } from '../../rpc/server-call.js';
@@ -18,7 +18,7 @@ import { electionTicks } from '../../config/member-options.js';
 import { isUtf8 as isUtf8Bytes, ProtobufError } from '../../wire/protobuf.js';
 import { recordOf } from '../methods/records.js';
 import { EndlessStreams } from './endless-streams.js';
-import { rejectOnStaleReplica, staysOpen } from './turn-away.js';
+import { rejectCall, staysOpen } from './turn-away.js';
 import type { MemberView } from '../server-views.js';
 
 /** What a client that does not tell its version is counted as. */
@@ -51,8 +51,9 @@ export class Interceptor {
   check(call: RunningCall, kind: CallKind, request: Uint8Array | undefined): EtcdError | undefined {
     const { server } = this;
     if (kind === 'stream' && this.isStopped) return Errors.stopped;
-    if (server.availability.error === STALE_REPLICA) {
-      const error = rejectOnStaleReplica(call, kind);
+    const cause = server.availability.error;
+    if (cause !== undefined && cause !== STALLED_MEMBER) {
+      const error = rejectCall(call, kind, cause);
       if (error !== undefined) return error;
     } else if (
       server.replica === undefined &&

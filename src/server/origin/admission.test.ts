@@ -452,3 +452,29 @@ test('a restored member follows a Go etcd leader that was added while it was dow
   const blocked = (lead) => Object.assign(member.raft, { lead }) && member.blocks(4);
   assert.deepEqual([0n, 4n, 2n].map(blocked), [false, false, true]);
 });
+
+test('empty members wait for a restored one', () => {
+  const waits = (own, revision) => {
+    const member = new Member('origin:0', '1r 2r 3r');
+    member.store.currentRevision = own;
+    member.greet(2, 'origin:0');
+    member.greet(3, RESTORED, { revision });
+    return member.run(1500).admission.isWaiting();
+  };
+  assert.deepEqual([waits(1, 2), waits(1, 1), waits(2, 10)], [true, false, false]);
+});
+
+test('a conflict has a leader if the peer says so, or if a message of its leader has proven it', () => {
+  const isLed = (act) => {
+    const member = new Member(SERVED);
+    act(member);
+    return member.admission.hasLedConflict();
+  };
+  const results = [
+    (member) => member.greet(2, SERVED, { role: 'leader' }),
+    (member) => member.greet(2, FOREIGN, { role: 'leaderless' }),
+    (member) => member.greet(2, FOREIGN, { role: 'follower' }),
+    (member) => member.admits(app, { term: 3, index: 20, logTerm: 3 }),
+  ].map(isLed);
+  assert.deepEqual(results, [false, false, true, true]);
+});

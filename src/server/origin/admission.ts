@@ -125,6 +125,14 @@ export class Admission {
     return this.conflicts.size > 0 && (lead === 0n || this.conflicts.has(lead));
   }
 
+  /** Whether a peer that is kept apart has a leader. For Go etcd, only a leader's message proves that. */
+  hasLedConflict(): boolean {
+    return [...this.conflicts].some(([id, { isFromMessage }]) => {
+      const role = this.standings.get(id)?.role;
+      return role === undefined ? isFromMessage : role !== 'leaderless';
+    });
+  }
+
   /** One line for each peer that is kept apart. */
   obstacles(): string[] {
     return [...this.conflicts.keys()].map((id) => `member ${hex(id)}: ${this.evidence(id)}`);
@@ -205,10 +213,14 @@ export class Admission {
 
   /** `orUnknown`: also for a voter that may be starting at the same time. */
   private awaitsPeer(orUnknown: boolean): boolean {
-    const hasServed = [...this.standings].some(
-      ([id, theirs]) => theirs !== undefined && this.conflicts.has(id) && hasHadLeader(theirs),
+    const isEmpty = this.standing().revision <= 1;
+    const hasMore = [...this.standings].some(
+      ([id, theirs]) =>
+        theirs !== undefined &&
+        this.conflicts.has(id) &&
+        (hasHadLeader(theirs) || (isEmpty && theirs.revision > 1)),
     );
-    return hasServed || this.survey?.awaitsPeer(orUnknown) === true;
+    return hasMore || this.survey?.awaitsPeer(orUnknown) === true;
   }
 
   private record(

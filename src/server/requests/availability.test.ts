@@ -10,7 +10,13 @@ function fixture(turnsClientsAway) {
   const events = [];
   const options = { turnsClientsAway, electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
   const actions = { record: (action) => events.push(action) };
-  const availability = new Availability({ options, actions, replica, storage });
+  const availability = new Availability({
+    options,
+    actions,
+    replica,
+    storage,
+    isForeign: () => false,
+  });
   availability.observer = {
     onChanged: (error) => events.push(error),
     disconnect: () => events.push('cut'),

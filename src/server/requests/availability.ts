@@ -4,7 +4,12 @@
 // A member cannot tell whether a client has another endpoint. So one with stalled storage only fails its
 // readiness checks, unless --turn-clients-away declares that all clients have one.
 
-import { type EtcdError, STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
+import {
+  type EtcdError,
+  FOREIGN_MEMBER,
+  STALE_REPLICA,
+  STALLED_MEMBER,
+} from '../../base/errors.js';
 import { electionTicks, type MemberOptions } from '../../config/member-options.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
 
@@ -13,11 +18,13 @@ export interface AvailabilityPorts {
   readonly actions: FailoverActions;
   readonly replica: { readonly isServing: boolean } | undefined;
   readonly storage: { readonly isUnready: boolean };
+  /** Whether this member has no leader, and a peer of another history has one. */
+  readonly isForeign: () => boolean;
 }
 
 interface AvailabilityObserver {
   onChanged(error: EtcdError | undefined): void;
-  /** Called when clients start to be turned away, and on a stale replica twice per election timeout. */
+  /** Called when clients start to be turned away, and unless the storage is the cause, twice per election timeout. */
   disconnect(error: EtcdError): void;
 }
 
@@ -26,6 +33,7 @@ export class Availability {
   private readonly ports: AvailabilityPorts;
   private reported: EtcdError | undefined;
   private ticksLeft = 0;
+  private isForeign = false;
 
   constructor(ports: AvailabilityPorts) {
     this.ports = ports;
@@ -35,6 +43,7 @@ export class Availability {
   get error(): EtcdError | undefined {
     const { replica, storage, options } = this.ports;
     if (replica?.isServing === false) return STALE_REPLICA;
+    if (this.isForeign) return FOREIGN_MEMBER;
     return storage.isUnready && options.turnsClientsAway ? STALLED_MEMBER : undefined;
   }
 
@@ -44,6 +53,7 @@ export class Availability {
   }
 
   tick(): void {
+    this.isForeign = this.ports.isForeign();
     const { error } = this;
     if (error !== this.reported) {
       this.reported = error;
@@ -52,7 +62,7 @@ export class Availability {
       if (error === STALLED_MEMBER) this.ports.actions.record('clients-turned-away', {});
     }
     if (error === undefined || --this.ticksLeft > 0) return;
-    this.ticksLeft = error === STALE_REPLICA ? electionTicks(this.ports.options) / 2 : Infinity;
+    this.ticksLeft = error === STALLED_MEMBER ? Infinity : electionTicks(this.ports.options) / 2;
     this.observer?.disconnect(error);
   }
 }

@@ -67,3 +67,59 @@ scenario(
     await cluster.assertRecovered([second]);
   },
 );
+
+function findsSplit(cluster) {
+  const endpoints = cluster.hosts.slice(0, 3).map(({ clientUrl }) => clientUrl);
+  return cluster.finds(/critical .* different histories/, '--endpoints', endpoints.join());
+}
+
+/** Restores `hosts` from a snapshot of the first one, under the IDs that they had. */
+async function restore(cluster, hosts, whileSaved = async () => undefined) {
+  await cluster.etcdctl(`--endpoints ${hosts[0].clientUrl} snapshot save saved.db`);
+  await whileSaved();
+  await cluster.kill(...hosts);
+  for (const host of hosts) {
+    const { name, flags, dataDir } = host;
+    const identity = `--name ${name} --initial-cluster ${flags['initial-cluster']} --initial-advertise-peer-urls PEER_URL`;
+    await cluster.run(
+      { kind: 'delete', host, path: dataDir },
+      { kind: 'upload', host, file: { path: 'saved.db' }, to: 'saved.db' },
+    );
+    const command = `etcdutl snapshot restore saved.db --data-dir DATA_DIR ${identity}`;
+    await cluster.follow({ commands: [`${command}  # on member ${name}`] });
+  }
+}
+
+scenario(
+  'beside empty members that have elected a leader, doctor offers to keep a restored one',
+  { voters: 3 },
+  async (cluster) => {
+    const [first, ...others] = cluster.hosts.slice(0, 3);
+    await restore(cluster, [first]);
+    await cluster.kill(...others);
+    for (const host of others) await cluster.run({ kind: 'delete', host, path: host.dataDir });
+    await cluster.start(others);
+    await cluster.run(start(first, { isBackground: true }));
+    const { fix } = await findsSplit(cluster);
+    assert.match(fix, /To keep the data of m1, stop all members, and restore them all/);
+  },
+);
+
+scenario(
+  'a member that was paused during a restore turns its clients away',
+  { voters: 3 },
+  async (cluster) => {
+    const [paused, ...others] = cluster.hosts.slice(0, 3).reverse();
+    const { kv } = cluster.world.clientOf(paused);
+    await restore(cluster, others, async () => paused.run.process.kill('SIGSTOP'));
+    await cluster.start(others);
+    paused.run.process.kill('SIGCONT');
+    const read = () => kv.get('other', { serializable: true, timeoutMs: 1000 }).catch((e) => e);
+    await cluster.until(async () => /another history/.test((await read()).message));
+    const { findings } = await findsSplit(cluster);
+    await cluster.follow(
+      findings.find(({ message }) => /To keep the history of m[12]/.test(message)),
+    );
+    await cluster.assertRecovered();
+  },
+);

@@ -31,8 +31,11 @@ export function splitHistories({ members }: ClusterFacts): Observation[] {
   if (served.length === 1) {
     const advice = continuation(served[0], sides, members);
     const names = namesOf(served[0]);
+    const restore = `To keep the data of ${namesOf(sides[0])}, stop all members, and restore them all from the same snapshot. Otherwise: `;
     const choice = servingVoters(served[0]).length
-      ? ''
+      ? sides[0] === served[0]
+        ? ''
+        : restore
       : `If you restored them on purpose, stop ${names}: they then start without its newer writes. The following keeps those writes instead. `;
     const fix = `${namesOf(unused)} began from other data, and acknowledged no write. ${choice}${advice.fix}`;
     return [{ ...summary, ...advice, fix }];
