@@ -73,8 +73,8 @@ function findsSplit(cluster) {
   return cluster.finds(/critical .* different histories/, '--endpoints', endpoints.join());
 }
 
-/** Restores `hosts` from a snapshot of the first one, under the IDs that they had. */
-async function restore(cluster, hosts, whileSaved = async () => undefined) {
+/** Restores `hosts` from a snapshot of the first one. The default token gives them the IDs that they had. */
+async function restore(cluster, hosts, whileSaved = async () => undefined, token = 'etcd-cluster') {
   await cluster.etcdctl(`--endpoints ${hosts[0].clientUrl} snapshot save saved.db`);
   await whileSaved();
   await cluster.kill(...hosts);
@@ -85,7 +85,7 @@ async function restore(cluster, hosts, whileSaved = async () => undefined) {
       { kind: 'delete', host, path: dataDir },
       { kind: 'upload', host, file: { path: 'saved.db' }, to: 'saved.db' },
     );
-    const command = `etcdutl snapshot restore saved.db --data-dir DATA_DIR ${identity}`;
+    const command = `etcdutl snapshot restore saved.db --data-dir DATA_DIR ${identity} --initial-cluster-token ${token}`;
     await cluster.follow({ commands: [`${command}  # on member ${name}`] });
   }
 }
@@ -121,5 +121,22 @@ scenario(
       findings.find(({ message }) => /To keep the history of m[12]/.test(message)),
     );
     await cluster.assertRecovered();
+  },
+);
+
+scenario(
+  'doctor does not advise forcing an old member for which a restore with a new token waits',
+  { voters: 3 },
+  async (cluster) => {
+    const [old, ...restored] = cluster.hosts.slice(0, 3).reverse();
+    await restore(cluster, restored, undefined, 'new');
+    await cluster.run(...restored.map((host) => start(host, { isBackground: true })));
+    const endpoints = [old, ...restored].map(({ clientUrl }) => clientUrl).join();
+    await cluster.finds(/endpoints: .* (do not list|another cluster)/, '--endpoints', endpoints);
+    const { fix, commands } = await cluster.finds(/recovery: /, '--endpoints', endpoints);
+    assert.match(fix, /If you restored it on purpose, stop m3/);
+    assert.equal(commands, undefined);
+    await cluster.kill(old);
+    await cluster.untilReady(restored);
   },
 );

@@ -86,6 +86,10 @@ export async function survey(call: Invocation): Promise<Survey> {
     nowMs: Date.now(),
     clusterId: clusterId === undefined ? undefined : hex(clusterId),
     members: facts,
+    foreignEndpoints: given
+      .filter(({ id }) => !facts.some((member) => member.id === id))
+      .filter(({ metrics }) => metrics?.active('etcd_server_foreign_peer').length)
+      .map(({ endpoint }) => endpoint),
     hashes,
     usage,
     traffic: new Map(reports),

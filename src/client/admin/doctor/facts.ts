@@ -114,6 +114,8 @@ export interface ClusterFacts {
   /** A string says why it could not be read. */
   readonly archive?: ArchiveFacts | string | undefined;
   readonly members: readonly MemberFacts[];
+  /** Endpoints that are no members, and keep apart from a peer, as after a restore with a new token. */
+  readonly foreignEndpoints?: readonly string[];
   /** Undefined if they were not inspected. */
   readonly certificates?: readonly CertificateFacts[];
 }

@@ -117,9 +117,11 @@ function doubtOf(
   survivors: readonly Survivor[],
   archive: ArchiveFacts | string | undefined,
 ): string | undefined {
-  const { members, clusterId } = facts;
+  const { members, clusterId, foreignEndpoints = [] } = facts;
   const [best] = survivors;
   if (best === undefined) return 'no member responded, and their disks may have newer data';
+  if (foreignEndpoints.length > 0)
+    return `another history waits at ${foreignEndpoints.join(', ')}. If you restored it on purpose, stop ${namesOf(survivors)}: it then starts without their newer writes`;
   const silent = members.filter(({ isUp, status }) => isUp && status === undefined);
   if (silent.length > 0) return `${namesOf(silent)} is running but reported no status`;
   const isOrdered = survivors.every(({ status }) => canShareHistory(status, best.status));
