@@ -77,6 +77,11 @@ export class Invocation implements CommandContext {
     return { timeoutMs: this.flags.durationMs('command-timeout') };
   }
 
+  /** For long calls, and for those that Go's etcdctl lets wait, on which scripts rely: no default applies. */
+  get givenLimit(): { readonly timeoutMs: number } {
+    return this.flags.isGiven('command-timeout') ? this.limit : UNLIMITED;
+  }
+
   /** A client of the cluster that the flags and the environment name, or of `endpoints`. */
   async connect(prints: ResultKind | undefined, endpoints?: readonly string[]): Promise<Client> {
     await this.prepare(prints);

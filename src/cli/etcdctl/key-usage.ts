@@ -3,7 +3,7 @@
 import { Code } from '../../base/errors.js';
 import { type UsageQuery, UsageTally } from '../../base/usage-tally.js';
 import { type Client, EtcdError } from '../../client/client.js';
-import { type Invocation, UNLIMITED } from './invocation.js';
+import type { Invocation } from './invocation.js';
 import { prefixRange } from '../keys/key-range.js';
 import type { Report } from '../keys/usage-report.js';
 import { type ReadRange, scanKeys } from '../../transfer/key-scan.js';
@@ -17,8 +17,7 @@ export async function measure(
   // The scan has no time limit by default, so an unreachable endpoint must fail before it.
   await client.rpc.cluster.memberList({}, call.limit);
   try {
-    const limit = call.flags.isGiven('command-timeout') ? call.limit : UNLIMITED;
-    return { ...(await client.rpc.usage.keyUsage(query, limit)), hasHistory: true };
+    return { ...(await client.rpc.usage.keyUsage(query, call.givenLimit)), hasHistory: true };
   } catch (error) {
     if (!(error instanceof EtcdError) || error.code !== Code.unimplemented) throw error;
   }

@@ -4,22 +4,28 @@ import type { CommandContext } from './command-context.js';
 
 /** An input that ends counts as an empty password. */
 export async function askPassword(call: CommandContext, prompt: string): Promise<string> {
-  const { errors, surroundings } = call;
-  errors.write(prompt);
-  errors.flush();
-  const { stdin } = process;
+  const { surroundings } = call;
+  const { stdin, stdout } = process;
+  // A terminal must show the prompt also with `2>/dev/null`, and a script must not read it as a result.
+  const screen = stdout.isTTY ? call.out : call.errors;
+  const show = (text: string): void => {
+    screen.write(text);
+    screen.flush();
+  };
   const isTerminal = stdin.isTTY === true;
   if (!isTerminal) {
+    show(prompt);
     const line = await surroundings.input.password();
-    call.warn('');
+    show('\n');
     return line.replace(/\r$/, '');
   }
   stdin.setRawMode(true);
+  show(prompt);
   try {
     return await typedLine(surroundings.input);
   } finally {
     stdin.setRawMode(false);
-    call.warn('');
+    show('\n');
   }
 }
 
@@ -28,6 +34,7 @@ const NEWLINE = 10;
 const BACKSPACES = [8, 127];
 const INTERRUPT = 3;
 const END_OF_INPUT = 4;
+const ERASE_LINE = 21;
 
 /** Raw mode brings every key, so the few that edit a line are ours to follow. */
 async function typedLine(input: { byte(): Promise<number | undefined> }): Promise<string> {
@@ -38,6 +45,7 @@ async function typedLine(input: { byte(): Promise<number | undefined> }): Promis
       return Buffer.from(typed).toString('utf8');
     }
     if (byte === INTERRUPT) process.kill(process.pid, 'SIGINT');
+    else if (byte === ERASE_LINE) typed.length = 0;
     else if (!BACKSPACES.includes(byte)) typed.push(byte);
     else while (typed.length > 0 && ((typed.pop() ?? 0) & 0xc0) === 0x80);
   }

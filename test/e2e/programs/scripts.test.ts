@@ -1,6 +1,7 @@
 // What scripts rely on: passwords from variables, snapshots into pipes, and both forms of an argument.
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import { Pki } from '../../harness/certs-command.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { freePort } from '../../harness/free-port.js';
 import { clientOf } from '../../harness/open-client.js';
+import { requireTool } from '../../harness/required-tools.js';
 import { shell, startShell } from '../../harness/shell.js';
 
 function shellOf(t, env = {}) {
@@ -54,7 +56,7 @@ test('an empty password opens no account', async (t) => {
   assert.deepEqual([stdout, stderr], ['bob\ncn\nroot\n', 'Password: \n']);
 });
 
-test('snapshot save writes to a pipe, a FIFO and through links', async (t) => {
+test('snapshot save writes to a pipe and a FIFO, and keeps the file behind a link', async (t) => {
   const server = await startServer(t);
   const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
   await clientOf(t, server).kv.put('k', 'v'.repeat(300_000));
@@ -63,9 +65,10 @@ test('snapshot save writes to a pipe, a FIFO and through links', async (t) => {
     etcdctl snapshot save - | cat > piped
     ln -s /dev/fd/1 stdout; etcdctl snapshot save stdout > redirected
     mkfifo fifo; cat fifo > read & etcdctl snapshot save fifo; wait
-    mkdir a; ln -s a/next link; ln -s ../linked a/next; etcdctl snapshot save link`);
-  assert.ok(lstatSync(sh.path('fifo')).isFIFO() && lstatSync(sh.path('link')).isSymbolicLink());
-  for (const name of ['piped', 'redirected', 'read', 'linked']) {
+    echo older > monday; ln -s monday latest; etcdctl snapshot save latest`);
+  assert.ok(lstatSync(sh.path('fifo')).isFIFO() && lstatSync(sh.path('stdout')).isSymbolicLink());
+  assert.equal(readFileSync(sh.path('monday'), 'utf8'), 'older\n');
+  for (const name of ['piped', 'redirected', 'read', 'latest']) {
     const bytes = readFileSync(sh.path(name));
     assert.ok(bytes.length > 300_000, name);
     const hash = createHash('sha256').update(bytes.subarray(0, -32)).digest();
@@ -73,7 +76,7 @@ test('snapshot save writes to a pipe, a FIFO and through links', async (t) => {
   }
   await sh.fails('etcdctl snapshot save - | true', /fetching snapshot/);
   await sh.fails('etcdctl snapshot save - > /dev/full', /ENOSPC/);
-  await sh.fails('ln -s loop loop; etcdctl snapshot save loop', /open loop: /);
+  await sh.fails('etcdctl snapshot save - > both 2>&1 || ! cat both >&2', /would be mixed/);
 });
 
 test('snapshot save chooses a healthy one of several endpoints', async (t) => {
@@ -137,4 +140,37 @@ test('an error names the valid formats, or the other program', async (t) => {
     for (const { name } of other.commands)
       if (name !== 'options' && !one.commands.some((row) => row.name === name))
         assert.match(one.hints.get(name) ?? '', new RegExp(`"${other.name} ${name}`), name);
+});
+
+test("commands that Go's etcdctl lets wait have no default timeout", async (t) => {
+  const server = await startServer(t);
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
+  const { pid } = server;
+  await sh.ok(`set -e
+    unset ETCDCTL_COMMAND_TIMEOUT
+    kill -STOP ${pid}
+    etcdctl role add a & role=$!
+    etcdctl user list & user=$!
+    etcdctl lease list & lease=$!
+    printf '\\n\\n\\n' | etcdctl txn & txn=$!
+    ! etcdctl get a
+    sleep 1; kill -CONT ${pid}
+    for one in $role $user $lease $txn; do wait $one; done`);
+});
+
+const skip = requireTool('script', spawnSync('script', ['--version']).status === 0);
+
+test('a terminal shows the password prompt without stderr, and Ctrl-U erases', {
+  skip,
+}, async (t) => {
+  const server = await startServer(t);
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
+  const { auth } = clientOf(t, server).rpc;
+  await auth.userAdd({ name: 'root', password: 'pw' });
+  await auth.userGrantRole({ user: 'root', role: 'root' });
+  await auth.authEnable({});
+  await sh.ok(`: > screen
+    (timeout 30 sh -c 'until grep -q Password: screen; do sleep 0.1; done'; printf 'xx\\025pw\\r') |
+      script -qec 'etcdctl --user root put k v 2>/dev/null' /dev/null > screen`);
+  assert.equal(readFileSync(sh.path('screen'), 'utf8'), 'Password: \r\nOK\r\n');
 });

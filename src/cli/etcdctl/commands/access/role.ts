@@ -9,27 +9,30 @@ import { type KeyRange, OPEN_END } from '../../../keys/key-range.js';
 export async function add(call: Invocation): Promise<void> {
   const role = nameOf(call, 'add');
   const client = await call.connect('roleAdd');
-  const response = await client.rpc.auth.roleAdd({ name: role }, call.limit);
+  const response = await client.rpc.auth.roleAdd({ name: role }, call.givenLimit);
   call.print('roleAdd', { role, response });
 }
 
 export async function remove(call: Invocation): Promise<void> {
   const role = nameOf(call, 'delete');
   const client = await call.connect('roleDelete');
-  const response = await client.rpc.auth.roleDelete({ role }, call.limit);
+  const response = await client.rpc.auth.roleDelete({ role }, call.givenLimit);
   call.print('roleDelete', { role, response });
 }
 
 export async function get(call: Invocation): Promise<void> {
   const role = nameOf(call, 'get');
   const client = await call.connect('roleGet');
-  call.print('roleGet', { role, response: await client.rpc.auth.roleGet({ role }, call.limit) });
+  call.print('roleGet', {
+    role,
+    response: await client.rpc.auth.roleGet({ role }, call.givenLimit),
+  });
 }
 
 export async function list(call: Invocation): Promise<void> {
   if (call.operands.length > 0) throw badArguments('role list command requires no arguments');
   const client = await call.connect('roleList');
-  call.print('roleList', { response: await client.rpc.auth.roleList({}, call.limit) });
+  call.print('roleList', { response: await client.rpc.auth.roleList({}, call.givenLimit) });
 }
 
 const PERMISSION_TYPES: Readonly<Record<string, number>> = {
@@ -49,7 +52,7 @@ export async function grantPermission(call: Invocation): Promise<void> {
   if (permType === undefined) throw badArguments(`invalid permission type: ${type}`);
   const perm = newPermission({ permType, ...rangeOf(call, call.byteOperands.slice(2)) });
   const client = await call.connect('roleGrant');
-  const response = await client.rpc.auth.roleGrantPermission({ name: role, perm }, call.limit);
+  const response = await client.rpc.auth.roleGrantPermission({ name: role, perm }, call.givenLimit);
   call.print('roleGrant', { role, response });
 }
 
@@ -62,7 +65,7 @@ export async function revokePermission(call: Invocation): Promise<void> {
   }
   const range = rangeOf(call, call.byteOperands.slice(1));
   const client = await call.connect('roleRevoke');
-  const response = await client.rpc.auth.roleRevokePermission({ role, ...range }, call.limit);
+  const response = await client.rpc.auth.roleRevokePermission({ role, ...range }, call.givenLimit);
   call.print('roleRevoke', { role, key, rangeEnd: range.rangeEnd, response });
 }
 

@@ -11,7 +11,7 @@ export async function add(call: Invocation): Promise<void> {
   const options = newUserAddOptions({ noPassword: call.flags.boolean('no-password') });
   if (password === '' && !options.noPassword && name !== '') checkEmptyPassword(call, operand);
   const { auth } = (await call.connect('userAdd')).rpc;
-  const response = await auth.userAdd({ name, password, options }, call.limit);
+  const response = await auth.userAdd({ name, password, options }, call.givenLimit);
   call.print('userAdd', { user: name, response });
 }
 
@@ -57,7 +57,7 @@ export async function newPassword(call: Invocation, name: string): Promise<strin
 export async function remove(call: Invocation): Promise<void> {
   const name = nameOf(call, 'delete');
   const client = await call.connect('userDelete');
-  const response = await client.rpc.auth.userDelete({ name }, call.limit);
+  const response = await client.rpc.auth.userDelete({ name }, call.givenLimit);
   call.print('userDelete', { user: name, response });
 }
 
@@ -65,7 +65,7 @@ export async function get(call: Invocation): Promise<void> {
   const name = nameOf(call, 'get');
   const isDetailed = call.flags.boolean('detail');
   const { auth } = (await call.connect(isDetailed ? 'roleGet' : 'userGet')).rpc;
-  const response = await auth.userGet({ name }, call.limit);
+  const response = await auth.userGet({ name }, call.givenLimit);
   if (!isDetailed) {
     call.print('userGet', { user: name, response });
     return;
@@ -73,14 +73,14 @@ export async function get(call: Invocation): Promise<void> {
   call.say(`User: ${name}`);
   for (const role of response.roles) {
     call.say('');
-    call.print('roleGet', { role, response: await auth.roleGet({ role }, call.limit) });
+    call.print('roleGet', { role, response: await auth.roleGet({ role }, call.givenLimit) });
   }
 }
 
 export async function list(call: Invocation): Promise<void> {
   if (call.operands.length > 0) throw badArguments('user list command requires no arguments');
   const client = await call.connect('userList');
-  call.print('userList', { response: await client.rpc.auth.userList({}, call.limit) });
+  call.print('userList', { response: await client.rpc.auth.userList({}, call.givenLimit) });
 }
 
 export async function changePassword(call: Invocation): Promise<void> {
@@ -88,7 +88,7 @@ export async function changePassword(call: Invocation): Promise<void> {
   const password = await newPassword(call, name);
   if (password === '') throw badArguments('empty password');
   const client = await call.connect('userPassword');
-  const response = await client.rpc.auth.userChangePassword({ name, password }, call.limit);
+  const response = await client.rpc.auth.userChangePassword({ name, password }, call.givenLimit);
   call.print('userPassword', { response });
 }
 
@@ -98,7 +98,7 @@ export async function grantRole(call: Invocation): Promise<void> {
     'user grant command requires user name and role name as its argument',
   );
   const client = await call.connect('userGrant');
-  const response = await client.rpc.auth.userGrantRole({ user, role }, call.limit);
+  const response = await client.rpc.auth.userGrantRole({ user, role }, call.givenLimit);
   call.print('userGrant', { user, role, response });
 }
 
@@ -108,7 +108,7 @@ export async function revokeRole(call: Invocation): Promise<void> {
     'user revoke-role requires user name and role name as its argument',
   );
   const client = await call.connect('userRevoke');
-  const response = await client.rpc.auth.userRevokeRole({ name: user, role }, call.limit);
+  const response = await client.rpc.auth.userRevokeRole({ name: user, role }, call.givenLimit);
   call.print('userRevoke', { user, role, response });
 }
 

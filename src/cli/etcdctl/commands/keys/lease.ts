@@ -37,7 +37,7 @@ export async function timeToLive(call: Invocation): Promise<void> {
   const withKeys = call.flags.boolean('keys');
   const client = await call.connect('leaseTimeToLive');
   const response = await called('', ExitCode.badConnection, () =>
-    client.rpc.lease.leaseTimeToLive({ id, keys: withKeys }, call.limit),
+    client.rpc.lease.leaseTimeToLive({ id, keys: withKeys }, call.givenLimit),
   );
   call.print('leaseTimeToLive', { response, withKeys });
 }
@@ -45,7 +45,7 @@ export async function timeToLive(call: Invocation): Promise<void> {
 export async function list(call: Invocation): Promise<void> {
   const client = await call.connect('leaseList');
   const response = await called('', ExitCode.badConnection, () =>
-    client.rpc.lease.leaseLeases({}, call.limit),
+    client.rpc.lease.leaseLeases({}, call.givenLimit),
   );
   call.print('leaseList', { response });
 }
@@ -57,7 +57,7 @@ export async function keepAlive(call: Invocation): Promise<void> {
   const isOnce = call.flags.boolean('once');
   await called('', ExitCode.badConnection, async () => {
     const responses = client.keepAliveResponses(id);
-    const timeoutMs = Math.min(call.limit.timeoutMs, TIMER_MS_MAX);
+    const timeoutMs = Math.min(call.givenLimit.timeoutMs, TIMER_MS_MAX);
     if (isOnce) setTimeout(() => void responses.return?.(), timeoutMs).unref();
     try {
       for await (const response of responses) {

@@ -37,7 +37,7 @@ export async function txn(call: Invocation): Promise<void> {
   const compare = await section(call, 'compares:', async (line) => parseComparison(line));
   const success = await section(call, 'success requests (get, put, del):', operation(call));
   const failure = await section(call, 'failure requests (get, put, del):', operation(call));
-  const response = await client.rpc.kv.txn({ compare, success, failure }, call.limit);
+  const response = await client.rpc.kv.txn({ compare, success, failure }, call.givenLimit);
   call.print('txn', { response });
 }
 

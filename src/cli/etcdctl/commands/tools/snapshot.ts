@@ -20,7 +20,7 @@ import { ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import { durationText, sizeText } from '../../../../base/quantities.js';
 import { systemWords } from '../../../command/go-text.js';
 import { Progress } from '../../../command/progress.js';
-import { type Invocation, UNLIMITED } from '../../invocation.js';
+import type { Invocation } from '../../invocation.js';
 import { chooseSource } from './snapshot-source.js';
 import { targetOf } from './snapshot-target.js';
 
@@ -45,7 +45,7 @@ export async function save(call: Invocation): Promise<void> {
   const fetch: Fetch = async (write) => {
     const startedMs = performance.now();
     log.info('fetching snapshot', { endpoint });
-    const { sizeBytes, version } = await fetchInto(write, client, limitOf(call));
+    const { sizeBytes, version } = await fetchInto(write, client, call.givenLimit);
     log.info('fetched snapshot', {
       endpoint,
       size: sizeText(sizeBytes),
@@ -129,10 +129,6 @@ async function publish(partPath: string, path: string): Promise<void> {
     const reason = reasonOf(error as NodeJS.ErrnoException);
     throw interrupted(`could not rename ${partPath} to ${path} (${reason})`);
   }
-}
-
-function limitOf(call: Invocation): { readonly timeoutMs: number } {
-  return call.flags.isGiven('command-timeout') ? call.limit : UNLIMITED;
 }
 
 interface Fetched {
