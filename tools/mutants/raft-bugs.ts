@@ -10,7 +10,7 @@ export const RAFT_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/raft/core.ts',
-        find: 'if (type === Kind.appResp || type === Kind.voteResp || type === Kind.preVoteResp) {',
+        find: 'if (waitsForDisk || type === Kind.voteResp || type === Kind.preVoteResp) {',
         replace: 'if (type === Kind.appResp || message.to === this.id) {',
       },
     ],
@@ -23,7 +23,7 @@ export const RAFT_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/raft/core.ts',
-        find: 'if (type === Kind.appResp || type === Kind.voteResp || type === Kind.preVoteResp) {',
+        find: 'if (waitsForDisk || type === Kind.voteResp || type === Kind.preVoteResp) {',
         replace: 'if (type === Kind.voteResp || message.to === this.id) {',
       },
     ],

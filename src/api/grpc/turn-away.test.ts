@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
-import { hangsUp, rejectOnStaleReplica, staysOpen } from './turn-away.js';
+import { hangsUp, rejectCall, staysOpen } from './turn-away.js';
 
 test('gRPC calls on a stale replica', () => {
   for (const [method, kind, metadata, expected] of [
@@ -16,7 +16,7 @@ test('gRPC calls on a stale replica', () => {
     ['grpc.health.v1.Health/Watch', 'stream', {}, /^served$/],
   ]) {
     const call = { path: `/${method}`, metadata: (name) => metadata[name] };
-    assert.match(rejectOnStaleReplica(call, kind)?.message ?? 'served', expected);
+    assert.match(rejectCall(call, kind, STALE_REPLICA)?.message ?? 'served', expected);
   }
 });
 
