@@ -92,7 +92,7 @@ const CHAPTERS: readonly Chapter[] = [
 const HEAD = `\
 # Compatibility with etcd 3.7
 
-This page lists every method, route, flag, metric and command of etcd 3.7.3 and whether etcd-ts
+This page lists every method, route, flag, metric and command of etcd 3.7.5 and whether etcd-ts
 supports it. It is generated from the Go binaries and the etcd-ts source, and checked by
 \`test/interop/etcd/compatibility.test.ts\`. \`npm run etcd-tests\` also runs etcd's own end-to-end tests
 against etcd-ts ([CONTRIBUTING.md](../../CONTRIBUTING.md)).

@@ -10,7 +10,7 @@ export interface SemanticVersion {
 }
 
 /** The etcd version that this program is compatible with, and tells clients. */
-export const SERVER_VERSION: SemanticVersion = { major: 3, minor: 7, patch: 3 };
+export const SERVER_VERSION: SemanticVersion = { major: 3, minor: 7, patch: 5 };
 /** Older members panic on the log entries of this version. */
 export const MIN_PEER_VERSION: SemanticVersion = { major: 3, minor: 5, patch: 0 };
 
