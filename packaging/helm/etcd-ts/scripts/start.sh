@@ -10,20 +10,7 @@ esac
 auth_pending=/var/lib/etcd/auth-pending
 [ -e /var/lib/etcd/data/member ] && [ "${CHART_ROOT_PASSWORD+set}" ] || rm -f "$auth_pending"
 
-# extraArgs reach every pod, but only a voter with data can force a new cluster. The others join that.
-forced=false
-for argument; do
-  shift
-  case $argument in
-    --force-new-cluster | --force-new-cluster=true) forced=true ;;
-    *) set -- "$@" "$argument" ;;
-  esac
-done
-
-if [ "$forced" = true ] && [ "$ROLE" = voter ] && [ -e /var/lib/etcd/data/member ]; then
-  unset ETCD_JOIN_USER ETCD_JOIN_PASSWORD ETCD_JOIN_CACERT ETCD_JOIN_CERT ETCD_JOIN_KEY
-  set -- --force-new-cluster "$@"
-elif [ "$replace" = false ] && [ "$ordinal" -lt "$INITIAL_VOTERS" ]; then
+if [ "$replace" = false ] && [ "$ordinal" -lt "$INITIAL_VOTERS" ]; then
   unset ETCD_JOIN_USER ETCD_JOIN_PASSWORD ETCD_JOIN_CACERT ETCD_JOIN_CERT ETCD_JOIN_KEY
   # Not a flag, because image.tag may name a release that lacks it.
   export ETCD_INITIAL_CLUSTER_WAIT=true

@@ -122,18 +122,6 @@ async function testDefaultRelease(t: TestContext, cluster: KubernetesCluster): P
     assert.equal(await read(db, 'db-replica-0', 'key'), 'kept');
   });
 
-  await step(t, 'continues from the only voter with data', async () => {
-    await db.upgrade('--set-json=voters.replace=[]');
-    for (const name of ['db-0', 'db-2', 'db-3', 'db-replica-0']) await db.loseVolume(name);
-    await eventually(() => db.upgrade('extraArgs={--force-new-cluster}'));
-    await Promise.all(db.pods().map(({ manifest }) => db.deletePod(manifest.metadata.name)));
-    await db.untilRolledOut();
-    assert.equal(Object.keys(await membersOf(db, 'db-1')).length, 5);
-    await eventually(() => db.upgrade('--set-json=extraArgs=[]'));
-    await db.untilRolledOut();
-    assert.equal(await read(db, 'db-0', 'key'), 'kept');
-  });
-
   await step(t, 'shrinks to one voter after the others were removed', async () => {
     for (const name of ['db-3', 'db-2', 'db-1']) {
       await eventually(async () => {
