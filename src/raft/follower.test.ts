@@ -29,3 +29,17 @@ test('with skipsCommitAcks, the next heartbeat makes up for a lost acknowledgeme
   settle(members);
   assert.equal(at(members, 1).raft.role, 'StateLeader');
 });
+
+test('a follower that applies ahead reports a gap before its disk completes a write', () => {
+  for (const appliesAhead of [false, true]) {
+    const [leader, follower] = openCluster(3).map(({ raft }) => raft);
+    const appends = ['lost', 'next'].map((data) => {
+      leader.propose(bytes(data));
+      return leader.ready().messages.find(({ to }) => to === follower.id);
+    });
+    follower.allowApplyAhead(appliesAhead);
+    follower.step(appends[1]);
+    const rejections = follower.ready().messages.filter(({ reject }) => reject);
+    assert.equal(rejections.length, Number(appliesAhead));
+  }
+});

@@ -170,11 +170,14 @@ scenario('a member that cannot apply sends renewals to the new leader', 3, async
   const next = cluster.members.find((one) => one !== leader && one !== stalled);
   const writer = clientOf(cluster, leader);
   const session = await clientOf(cluster, stalled).openSession({ ttlSeconds: 6 });
-  await cluster.blockApply(stalled, writer, 60_000);
+  await stall(cluster, 60_000, 6000);
+  // The commit of a membership change waits for the disk, and all later output of Raft with it.
+  await writer.rpc.cluster.memberAdd({ peerUrls: ['http://learner:2380'], isLearner: true });
+  await cluster.sleep(500);
   const { header } = await clientOf(cluster, next).rpc.maintenance.status({});
   await writer.rpc.maintenance.moveLeader({ targetId: header.memberId });
   await cluster.sleep(20_000);
-  assert.deepEqual([cluster.leader(), session.signal.aborted], [next, false]);
+  assert.deepEqual([cluster.leader().name, session.signal.aborted], [next.name, false]);
 });
 
 scenario('a member that cannot apply takes no lock for a call that fails', 3, async (cluster) => {
@@ -189,16 +192,4 @@ scenario('a member that cannot apply takes no lock for a call that fails', 3, as
   const lock = ({ rpc }, { id }) => rpc.lock.lock({ name: 'job', lease: id }, { timeoutMs: 2000 });
   await assert.rejects(lock(stalled, first), /deadline/);
   await lock(healthy, second);
-});
-
-scenario('a stalled member catches up after it has lost appends', 3, async (cluster) => {
-  const [leader, stalled] = [cluster.leader(), cluster.follower()];
-  await stall(cluster, 60_000);
-  cluster.cutOff(stalled.name, 7000);
-  for (let i = 0; i < 14; i++) {
-    await clientOf(cluster, leader).kv.put('k', `${i}`);
-    await cluster.sleep(500);
-  }
-  await cluster.sleep(3000);
-  assert.equal((await clientOf(cluster, stalled).kv.get('k', { timeoutMs: 1000 })).text, '13');
 });
