@@ -155,9 +155,7 @@ export class Server {
     this.housekeeping = new Housekeeping(this, {
       paths: booted.paths,
       propose: (request, answer, caller) => this.requests.proposals.submit(request, answer, caller),
-      followsGoEtcd: () =>
-        this.state.membership.member(this.localId)?.isLearner === false &&
-        this.administration.implementations.isGoEtcd(this.lead),
+      followsGoEtcd: () => this.administration.implementations.isGoEtcd(this.lead),
       askPeer: ports.askPeer,
       walExtent: () => this.replication.walExtent(),
       renewLog: (onSegment) => this.replication.renewLog(onSegment),

@@ -24,7 +24,7 @@ const RETRY_MS = 1000;
 export interface SpacePorts extends Pick<WritePacerPorts, 'propose'> {
   readonly defragmentations: Defragmentations;
   readonly autoCompaction: AutoCompaction | undefined;
-  /** Whether this member is a voter whose leader is known to be Go etcd. */
+  /** Whether the leader is known to be Go etcd. */
   readonly followsGoEtcd: () => boolean;
 }
 
@@ -112,7 +112,7 @@ export class SpaceControl {
     const nowMs = this.nowMs();
     this.measure(nowMs);
     // The writes of an earlier leader were measured by that leader's quota.
-    const isLeader = this.member.isLeader() || (!!this.pacer && this.ports.followsGoEtcd());
+    const isLeader = this.member.isLeader() || this.actsForLeader();
     if (isLeader && !this.isLeader) this.hasWrite = false;
     this.isLeader = isLeader;
     const facts = this.facts(nowMs);
@@ -130,6 +130,13 @@ export class SpaceControl {
     if (plan.defragments)
       this.ports.defragmentations.runAutomatically(nowMs, () => this.onDefragmented());
     this.alarm.disarm(plan.disarm);
+  }
+
+  private actsForLeader(): boolean {
+    const { state, localId } = this.member;
+    if (this.pacer === undefined || state.membership.member(localId)?.isLearner !== false)
+      return false;
+    return this.ports.followsGoEtcd() || plans.lacksDisk(this.sizes());
   }
 
   private measure(nowMs: number): void {

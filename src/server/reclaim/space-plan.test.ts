@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateLive, fits, planSpace } from './space-plan.js';
+import { estimateLive, fits, lacksDisk, planSpace } from './space-plan.js';
 
 const FILE_MAX = 1000 + 2 ** 28;
 
@@ -146,6 +146,11 @@ const DECISIONS = {
     [{ history: 1010, isLeader: false }, ['leader']],
     [{ history: 1010, isLeader: false, floorRevision: 0 }, []],
   ],
+  lacksDisk: [
+    [{}, false],
+    [{ noDisk: true, spare: 1250 }, false],
+    [{ noDisk: true, spare: 1249 }, true],
+  ],
   /** For a write of 100 bytes. */
   fits: [
     [{ live: 899, off: true }, true],
@@ -171,7 +176,7 @@ for (const [decision, rows] of Object.entries(DECISIONS))
   test(`the space plan: ${decision}`, () => {
     for (const [given, expected] of rows) {
       const facts = factsOf(given);
-      const plan = { ...planSpace(facts), fits: fits(facts, 100) };
+      const plan = { ...planSpace(facts), fits: fits(facts, 100), lacksDisk: lacksDisk(facts) };
       assert.deepEqual(plan[decision], expected, JSON.stringify(given));
     }
   });

@@ -34,6 +34,8 @@ export const QUOTA_SHARES = {
   /** A file of this size is worth a defragmentation, and live data of this size no delay. */
   full: 0.95,
   delay: 1.1,
+  /** The file that a full quota needs, with its free pages. */
+  file: 1.35,
 } as const;
 
 /** Of the history that fits. Each compaction reads all live data, so it must be worth that. */
@@ -88,7 +90,7 @@ export interface SpaceSizes {
 
 export interface SpaceFacts extends SpaceSizes {
   readonly options: Pick<MemberOptions, 'autoDefragRatio' | 'autoDefragMinBytes'>;
-  /** Also on each voter whose leader is Go etcd, which reclaims nothing. */
+  /** Also on a voter that cannot rely on its leader: that is Go etcd, or `lacksDisk` holds. */
   readonly isLeader: boolean;
   /** Whether a put, a transaction or a lease grant was applied since the database last had space. */
   readonly hasWrite: boolean;
@@ -160,6 +162,11 @@ export function fileBytesMax(sizes: SpaceSizes, reusesPages = false): number {
   const diskBytes = reusesPages ? Infinity : fileBytes + reclaim.spareDiskBytes;
   const excessBytes = Math.max(quotaBytes, EXCESS_BYTES_MIN);
   return Math.min(Math.max(quotaBytes, diskBytes), quotaBytes + excessBytes);
+}
+
+/** Whether writes would fail on this member before a leader with the same quota compacts. */
+export function lacksDisk(sizes: SpaceSizes): boolean {
+  return fileBytesMax(sizes) < QUOTA_SHARES.file * sizes.quotaBytes;
 }
 
 export function usedBytes({ inUseBytes, pendingBytes }: SpaceSizes): number {

@@ -206,12 +206,15 @@ test('a follower with a lower quota neither discards history nor delays writes, 
 });
 
 test('a follower without disk space for a defragmentation neither fails nor delays writes', () => {
-  const cluster = startedCluster(undefined, ON);
-  const member = cluster.follower();
-  member.disk.freeBytes = () => 1.5 * member.running().options.walSegmentBytes + 5e5;
-  rewrite(member, 150, 5);
-  assert.match(member.lines.join(), /disk-full/);
-  assert.equal(member.running().metrics.server.reclaimActions.of('write-delay').value, 0);
+  for (const spareBytes of [1e6, 0]) {
+    const member = startedCluster(undefined, ON).follower();
+    const { options, metrics } = member.running();
+    member.disk.freeBytes = () => options.walSegmentBytes + spareBytes;
+    rewrite(member, 80, 5);
+    assert.match(member.lines.join(), /disk-full/);
+    assert.equal(metrics.server.reclaimActions.of('write-delay').value, 0);
+    assert.equal(logged(member, 'compacted the oldest') > 0, spareBytes === 0);
+  }
 });
 
 test('the followers of a Go etcd leader discard history in its place', () => {
