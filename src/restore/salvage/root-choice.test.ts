@@ -78,6 +78,7 @@ function choiceOf({
     older: hasOlder ? older : undefined,
     log,
     lastIndex: 8,
+    hasLogWitness: wal.isWitnessed,
   };
   const { name, survey, lastIndex } = chooseRoot(directory, []);
   return `${name}, page ${survey.root.page}, up to ${lastIndex}`;
@@ -154,6 +155,7 @@ for (const [title, options, expected] of [
     ['a root from before a restore is passed over', {}, 8, 'page 10'],
     ['without a lower root, one beyond the WAL counts', {}, 0, 'page 9'],
     ['a root may be beyond a WAL that has lost its end', { openEnd: 'torn' }, 8, 'page 9'],
+    ['the checksum file bounds a torn WAL', { openEnd: 'torn', isWitnessed: true }, 8, 'page 10'],
     ['a root may be beyond a WAL without a restore', { startsEmpty: true }, 8, 'page 9'],
   ].map(([title, wal, index, page]) => [
     title,

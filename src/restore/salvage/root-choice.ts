@@ -56,7 +56,8 @@ export function chooseRoot(directory: DirectorySurvey, received: readonly DiskFi
     consider(rootsOf(new PageSource(file, progress), undefined).at(0), file.path);
   if (best.survey.index === undefined) {
     // A restore restarts the indexes, and leaves the roots of the old cluster in free pages.
-    const indexMax = log.startsEmpty || log.openEnd !== undefined ? Infinity : lastIndex;
+    const isEndKnown = log.openEnd === undefined || directory.hasLogWitness;
+    const indexMax = isEndKnown && !log.startsEmpty ? lastIndex : Infinity;
     const { source } = newest.root;
     const root = findRoot(source, indexMax) ?? findRoot(source, Infinity);
     consider(root, 'an unreferenced root of the database');
