@@ -111,12 +111,16 @@ scenario(
   async (cluster) => {
     const [paused, ...others] = cluster.hosts.slice(0, 3).reverse();
     const { kv } = cluster.world.clientOf(paused);
-    await restore(cluster, others, async () => paused.run.process.kill('SIGSTOP'));
+    await restore(cluster, others, async () => {
+      for (let i = 0; i < 10; i++) await kv.put('abandoned', 'write');
+      paused.run.process.kill('SIGSTOP');
+    });
     await cluster.start(others);
     paused.run.process.kill('SIGCONT');
     const read = () => kv.get('other', { serializable: true, timeoutMs: 1000 }).catch((e) => e);
     await cluster.until(async () => /another history/.test((await read()).message));
     const { findings } = await findsSplit(cluster);
+    assert.doesNotMatch(JSON.stringify(findings), /is behind/);
     await cluster.follow(
       findings.find(({ message }) => /To keep the history of m[12]/.test(message)),
     );

@@ -202,7 +202,9 @@ function factsOf(member: Member, first: readonly Probe[], second: readonly Probe
     return { id, name, isLearner, peerUrls, isUp, error };
   }
   const { endpoint, status, metrics } = own;
-  const committedIndex = Math.max(...first.map((one) => one.status?.committedIndex ?? 0));
+  const foreignIds = metrics?.active('etcd_server_foreign_peer').map(({ Remote }) => Remote) ?? [];
+  const comparable = first.filter((one) => !foreignIds.includes(one.id ?? ''));
+  const committedIndex = Math.max(...comparable.map((one) => one.status?.committedIndex ?? 0));
   const lagEntries = Math.max(0, committedIndex - status.appliedIndex);
   const earlier = first.find((one) => one.id === id);
   return {
