@@ -136,7 +136,9 @@ export class SpaceControl {
     const { state, localId } = this.member;
     if (this.pacer === undefined || state.membership.member(localId)?.isLearner !== false)
       return false;
-    return this.ports.followsGoEtcd() || plans.lacksDisk(this.sizes());
+    const sizes = this.sizes();
+    if (!this.isLeader && plans.hasLowerQuota(sizes)) return false;
+    return this.ports.followsGoEtcd() || plans.lacksDisk(sizes);
   }
 
   private measure(nowMs: number): void {

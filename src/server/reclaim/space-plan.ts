@@ -169,6 +169,11 @@ export function lacksDisk(sizes: SpaceSizes): boolean {
   return fileBytesMax(sizes) < QUOTA_SHARES.file * sizes.quotaBytes;
 }
 
+/** Whether the cluster has kept far more than this member's quota, which may thus be mistyped. */
+export function hasLowerQuota(sizes: SpaceSizes): boolean {
+  return usedBytes(sizes) > QUOTA_SHARES.file * sizes.quotaBytes;
+}
+
 export function usedBytes({ inUseBytes, pendingBytes }: SpaceSizes): number {
   return inUseBytes - pendingBytes;
 }

@@ -199,6 +199,10 @@ test('a follower with a lower quota neither discards history nor delays writes, 
     const member = cluster.add(options.name, { ...options, ...ON }, old.disk);
     member.start();
     rewrite(member, 120, 5);
+    member.disk.freeBytes = () => 1e6;
+    member.time.advance(2000);
+    cluster.leader().put('k', 'v');
+    member.time.advance(2000);
     assert.deepEqual([member.running().isLeader(), compactedOf(member)], [false, -1]);
     assert.equal(member.running().metrics.server.reclaimActions.of('write-delay').value, 0);
     assert.equal(logged(member, 'the leader keeps more history'), 1);
