@@ -347,7 +347,9 @@ class Boot {
       backend.beginHistory(found);
       this.guarded(next);
     };
-    if (origin !== undefined || last !== undefined || !member.checksRestore) next();
+    // Restores that the operator has let serve together must not be kept apart when the flag is removed.
+    if (!member.checksRestore && origin?.revision) begin(undefined);
+    else if (origin !== undefined || last !== undefined || !member.checksRestore) next();
     else if (isJustRestored(opened)) {
       log.info('hashing the restored data to compare it with the other members');
       this.opening = takeFingerprint(host, opened, begin);

@@ -20,9 +20,7 @@ type Known = Pick<Standing, 'history' | 'commit'>;
 /** Why the two cannot be on one history. The text names neither side. */
 export function conflictOf(one: Known, other: Known): string | undefined {
   return (
-    (wereJoined(one.history, other.history)
-      ? undefined
-      : originConflict(one.history.origin, other.history.origin)) ??
+    originConflict(one.history.origin, other.history.origin) ??
     requestConflict(one.history, other.history) ??
     orderConflict(positionsOf(one), positionsOf(other))
   );
@@ -44,13 +42,6 @@ export function continues(later: History, earlier: History): boolean {
 /** A bootstrap and a restore write term 1, and every election has a higher one. */
 export function hasHadLeader({ commit }: Pick<Standing, 'commit'>): boolean {
   return commit.term > 1;
-}
-
-/** Two restores of one revision that have served together, as --restore-check=false allows. */
-function wereJoined(one: History, other: History): boolean {
-  const isShared = ({ term, crc }: EntryMark): boolean =>
-    other.terms.some((theirs) => theirs.term === term && theirs.crc === crc);
-  return one.origin?.revision === other.origin?.revision && one.terms.some(isShared);
 }
 
 function originConflict(one: Origin | undefined, other: Origin | undefined): string | undefined {

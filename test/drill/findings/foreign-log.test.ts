@@ -2,7 +2,7 @@
 // bootstraps again, under the same member ID and cluster ID.
 
 import assert from 'node:assert/strict';
-import { start } from '../operator/actions.js';
+import { start, stop } from '../operator/actions.js';
 import { startMember } from '../operator/supervisor.js';
 import { MANY_LEARNERS, scenario } from './cluster.js';
 
@@ -68,8 +68,8 @@ scenario(
   },
 );
 
-function findsSplit(cluster) {
-  const endpoints = cluster.hosts.slice(0, 3).map(({ clientUrl }) => clientUrl);
+function findsSplit(cluster, hosts = cluster.hosts.slice(0, 3)) {
+  const endpoints = hosts.map(({ clientUrl }) => clientUrl);
   return cluster.finds(/critical .* different histories/, '--endpoints', endpoints.join());
 }
 
@@ -142,5 +142,23 @@ scenario(
     assert.equal(commands, undefined);
     await cluster.kill(old);
     await cluster.untilReady(restored);
+  },
+);
+
+scenario(
+  'restores that have served together with --restore-check=false stay together without it',
+  { voters: 2 },
+  async (cluster) => {
+    const hosts = cluster.hosts.slice(0, 2);
+    await restore(cluster, [hosts[0]], () => cluster.client.rpc.lease.leaseGrant({ ttl: 600 }));
+    await restore(cluster, [hosts[1]]);
+    await cluster.run(...hosts.map((host) => start(host, { isBackground: true })));
+    await findsSplit(cluster, hosts);
+    for (const flag of [true, false]) {
+      await cluster.run(...hosts.map((host) => stop(host)));
+      await cluster.start(hosts, () => ({ 'restore-check=false': flag || undefined }));
+    }
+    await cluster.put('without', 'the flag');
+    await cluster.until(() => cluster.hasAllKeys(hosts[1]));
   },
 );

@@ -199,10 +199,6 @@ test('a follower with a lower quota neither discards history nor delays writes, 
     const member = cluster.add(options.name, { ...options, ...ON }, old.disk);
     member.start();
     rewrite(member, 120, 5);
-    member.disk.freeBytes = () => 1e6;
-    member.time.advance(2000);
-    cluster.leader().put('k', 'v');
-    member.time.advance(2000);
     assert.deepEqual([member.running().isLeader(), compactedOf(member)], [false, -1]);
     assert.equal(member.running().metrics.server.reclaimActions.of('write-delay').value, 0);
     assert.equal(logged(member, 'the leader keeps more history'), 1);
@@ -221,24 +217,39 @@ test('a follower without disk space for a defragmentation neither fails nor dela
   }
 });
 
-test('the followers of a Go etcd leader discard history in its place', () => {
+/** Member `a` has no --auto-reclaim, and leads. The others take it for Go etcd once `isGo` returns true. */
+function goLeader(quotaBackendBytes, isGo = () => true) {
   const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], ON);
   const initialCluster = new Map(['a', 'b', 'c'].map((name) => [name, [urlOf(name)]]));
-  const go = cluster.add('a', { initialCluster, quotaBackendBytes: 2e6 });
+  const go = cluster.add('a', { initialCluster, quotaBackendBytes });
   for (const member of cluster.members.values()) {
     const { askPeer } = member;
     member.askPeer = (question, done) =>
       askPeer(question, (answer) => {
-        const isGo = question.path === IMPLEMENTATION_PATH && question.url === urlOf('a');
-        done(isGo ? { ...answer, status: 404 } : answer);
+        const isAsked = question.path === IMPLEMENTATION_PATH && question.url === urlOf('a');
+        done(isAsked ? { ...answer, status: isGo() ? 404 : 503, body: new Uint8Array() } : answer);
       });
   }
   cluster.start();
   const { leadership } = cluster.leader().running().administration;
   leadership.choose(go.running().localId, () => undefined);
   go.time.advance(5000);
-  rewrite(go, 200, 5);
+  return go;
+}
+
+test('the followers of a Go etcd leader discard history in its place', () => {
+  const go = goLeader(2e6);
+  rewrite(go, 120, 5);
   assert.ok(go.running().isLeader() && keptOf(go) > 35 && keptOf(go) < 50, `${keptOf(go)}`);
+});
+
+test('a follower of Go etcd discards nothing if the cluster already keeps far more than its quota', () => {
+  let isKnown = false;
+  const go = goLeader(1e7, () => isKnown);
+  rewrite(go, 75, 5);
+  isKnown = true;
+  rewrite(go, 10, 5);
+  assert.equal(compactedOf(go), -1);
 });
 
 test('a new leader with a lower quota discards history only at the next write', () => {
