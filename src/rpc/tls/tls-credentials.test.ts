@@ -124,6 +124,19 @@ test('the CA file and the key pair are each reloaded while the other is broken',
   }
 });
 
+test('a broken pair falls back to the newest one, also where no handshake has used that', () => {
+  const world = new World();
+  const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });
+  const used = () =>
+    [credentials.server(['h2']), credentials.client(['a'], [])].map((one) => one.certificatePem);
+  assert.deepEqual(used(), [serverPem, serverPem]);
+  world.write('/server.pem', clientPem);
+  world.write('/server.key', clientKeyPem);
+  credentials.server([]);
+  world.write('/server.pem', addressPem);
+  assert.deepEqual(used(), [clientPem, clientPem]);
+});
+
 test('a CA file with an incomplete certificate is used, with one warning', () => {
   const world = new World();
   const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });

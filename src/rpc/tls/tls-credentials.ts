@@ -84,6 +84,8 @@ export class TlsCredentials {
   /** By protocols, and by whom we call: as many as there are listeners and members. */
   private readonly servers = new Map<string, TlsServerOptions>();
   private readonly clients = new Map<string, TlsClientOptions>();
+  /** The newest files that could be loaded. An entry above is only as new as its last handshake. */
+  private readonly usable: { server?: LoadedFiles; client?: LoadedFiles } = {};
   private readonly age: CertificateAge;
   private readonly inUse: CertificatesInUse;
   private readonly sessions: SessionReview;
@@ -308,8 +310,10 @@ export class TlsCredentials {
     const former = known.get(key);
     if (typeof read !== 'string' && former !== undefined && isSame(read, former)) return former;
     const complaint = typeof read === 'string' ? read : this.loadError(read);
+    const side = known === this.clients && this.clientPaths() ? 'client' : 'server';
     if (typeof read !== 'string' && complaint === undefined) {
       known.set(key, read);
+      this.usable[side] = filesOf(read);
       this.checkCaFile(read.caPem);
       this.warned = undefined;
       return read;
@@ -324,10 +328,13 @@ export class TlsCredentials {
     // A broken pair must not keep a removed CA trusted, nor a broken CA file hold back a renewal.
     const cas = this.cas.read();
     const part = typeof cas === 'string' ? readOwnPair() : cas && { caPem: cas.text };
-    const mixed = typeof part === 'object' ? { ...former, ...part } : former;
-    if (isSame(mixed, former) || this.loadError(mixed) !== undefined) return former;
-    known.set(key, mixed);
-    return mixed;
+    const usable = { ...former, ...this.usable[side] };
+    const mixed = typeof part === 'object' ? { ...usable, ...part } : usable;
+    const chosen = isSame(mixed, usable) || this.loadError(mixed) !== undefined ? usable : mixed;
+    if (isSame(chosen, former)) return former;
+    known.set(key, chosen);
+    this.usable[side] = filesOf(chosen);
+    return chosen;
   }
 
   private loadError(read: TlsServerOptions | TlsClientOptions): string | undefined {
@@ -391,6 +398,15 @@ export class TlsCredentials {
     if (revoked === undefined || typeof revoked === 'string') return revoked;
     return revocationError(chain, revoked);
   }
+}
+
+type LoadedFiles = Pick<TlsClientOptions, 'certificatePem' | 'keyPem' | 'caPem'>;
+
+function filesOf({ certificatePem, keyPem, caPem }: LoadedFiles): LoadedFiles {
+  return {
+    ...(certificatePem !== undefined && keyPem !== undefined && { certificatePem, keyPem }),
+    ...(caPem !== undefined && { caPem }),
+  };
 }
 
 function isSame(
