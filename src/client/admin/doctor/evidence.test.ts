@@ -245,3 +245,15 @@ test('a stalled disk is named, and its voter is not counted', async () => {
   assert.doesNotMatch(commands, DESTRUCTIVE);
   assert.match((await findingsOf([{}, stalled, {}, {}, {}])).quorum.message, /1 more may fail/);
 });
+
+test('history that fills the quota of a member with --auto-reclaim needs no compaction', async () => {
+  const text = 'etcd_server_reclaim_actions_total{action="compaction"} 1\n';
+  const usage = { keys: 1, liveBytes: 1e6, historyBytes: 9e8 };
+  const compacts = async (memberId) => {
+    const status = { dbBytes: 1e9, dbInUseBytes: 1e9, alarms: [{ memberId, type: 'NOSPACE' }] };
+    const go = { status: { ...status, dbInUseBytes: 5e8 } };
+    const { commands } = await findingsOf([go, go, { status, text }], { usage });
+    return /compaction --/.test(commands);
+  };
+  assert.deepEqual([await compacts('a'), await compacts('c')], [false, true]);
+});

@@ -133,7 +133,8 @@ function remedy(facts: ClusterFacts, alarmed: readonly string[]): Advice {
   const up = facts.members
     .filter(({ isUp }) => isUp)
     .sort((a, b) => Number(a.isLearner) - Number(b.isLearner));
-  if (!up.some(isFull)) {
+  // History fills the quota of a member with --auto-reclaim on purpose.
+  if (!up.some((one) => isFull(one) && (!reclaims(one) || alarmed.includes(one.id)))) {
     const large = up.filter(({ id, status }) =>
       status ? !fits(status.dbBytes, status.quotaBytes) : alarmed.includes(id),
     );
