@@ -35,7 +35,10 @@ export interface MemberView {
   readonly lead: MemberId;
   readonly appliedIndex: Index;
   readonly replica: Pick<ReadReplica, 'isServing' | 'lagMs'> | undefined;
-  readonly availability: Pick<Availability, 'error' | 'readinessError' | 'observer'>;
+  readonly availability: Pick<
+    Availability,
+    'error' | 'readinessError' | 'isStorageDelayed' | 'observer'
+  >;
   readonly admission: Pick<Admission, 'isCutOff' | 'obstacles' | 'greeting'>;
   isRunning(): boolean;
   /** No leader is known, and no short election is about to give one. */

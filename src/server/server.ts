@@ -457,10 +457,7 @@ export class Server {
       propose: (entries) => this.replication.propose(entries),
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
-      takesProposals: () =>
-        this.replication.takesProposals() &&
-        !this.replication.storageHealth.blocksApply &&
-        !this.ownRemoval.isReportedByPeer,
+      takesProposals: () => this.replication.takesProposals() && !this.ownRemoval.isReportedByPeer,
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
     });
   }

@@ -180,16 +180,18 @@ scenario('a member that cannot apply sends renewals to the new leader', 3, async
   assert.deepEqual([cluster.leader().name, session.signal.aborted], [next.name, false]);
 });
 
-scenario('a member that cannot apply takes no lock for a call that fails', 3, async (cluster) => {
+scenario('a member that cannot apply takes no lock, and releases one', 3, async (cluster) => {
   const [healthy, stalled] = [cluster.leader(), cluster.follower()].map((one) =>
     clientOf(cluster, one),
   );
-  const [first, second] = await times(2, () => healthy.openSession({ ttlSeconds: 600 }));
+  const [first, second, third] = await times(3, () => healthy.openSession({ ttlSeconds: 600 }));
+  const lock = ({ rpc }, { id }) => rpc.lock.lock({ name: 'job', lease: id }, { timeoutMs: 2000 });
+  const { key } = await lock(stalled, third);
   cluster.inject(cluster.follower(), 'hung WAL', 60_000);
   for (let i = 0; i < 4; i++) await healthy.kv.put('k', new Uint8Array(1_100_000));
   await healthy.kv.put('k', 'v');
   await cluster.sleep(2000);
-  const lock = ({ rpc }, { id }) => rpc.lock.lock({ name: 'job', lease: id }, { timeoutMs: 2000 });
+  await assert.rejects(stalled.rpc.lock.unlock({ key }, { timeoutMs: 2000 }), /deadline/);
   await assert.rejects(lock(stalled, first), /deadline/);
   await lock(healthy, second);
 });

@@ -54,13 +54,6 @@ export class StorageHealth {
     return this.delayedTicks > 0;
   }
 
-  /** The disk completes nothing, and nothing more can be applied. A write would commit and then time out. */
-  get blocksApply(): boolean {
-    const { delays, electionTicks } = this.ports;
-    const hangs = Math.max(delays.writeTicks, delays.pausedTicks) >= electionTicks;
-    return hangs && delays.blockedTicks > 0;
-  }
-
   tick(): void {
     const { raft, electionTicks, gauge, delays } = this.ports;
     const part = this.delayedPart();

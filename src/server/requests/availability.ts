@@ -17,7 +17,7 @@ export interface AvailabilityPorts {
   readonly options: MemberOptions;
   readonly actions: FailoverActions;
   readonly replica: { readonly isServing: boolean } | undefined;
-  readonly storage: { readonly isUnready: boolean };
+  readonly storage: { readonly isUnready: boolean; readonly isDelayed: boolean };
   /** Whether this member has no leader, and a peer of another history has one. */
   readonly isForeign: () => boolean;
 }
@@ -50,6 +50,11 @@ export class Availability {
   /** Why a load balancer should prefer other members. */
   get readinessError(): EtcdError | undefined {
     return this.ports.storage.isUnready ? STALLED_MEMBER : this.error;
+  }
+
+  /** The member may then be able to forward a write, but not to apply it. */
+  get isStorageDelayed(): boolean {
+    return this.ports.storage.isDelayed;
   }
 
   tick(): void {
