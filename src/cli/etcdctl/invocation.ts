@@ -79,7 +79,8 @@ export class Invocation implements CommandContext {
 
   /** For long calls, and for those that Go's etcdctl lets wait, on which scripts rely: no default applies. */
   get givenLimit(): { readonly timeoutMs: number } {
-    return this.flags.isGiven('command-timeout') ? this.limit : UNLIMITED;
+    const { limit } = this;
+    return this.flags.isGiven('command-timeout') && limit.timeoutMs > 0 ? limit : UNLIMITED;
   }
 
   /** A client of the cluster that the flags and the environment name, or of `endpoints`. */

@@ -65,10 +65,11 @@ test('snapshot save writes to a pipe and a FIFO, and keeps the file behind a lin
     etcdctl snapshot save - | cat > piped
     ln -s /dev/fd/1 stdout; etcdctl snapshot save stdout > redirected
     mkfifo fifo; cat fifo > read & etcdctl snapshot save fifo; wait
+    etcdctl snapshot save both > both 2>&1
     echo older > monday; ln -s monday latest; etcdctl snapshot save latest`);
   assert.ok(lstatSync(sh.path('fifo')).isFIFO() && lstatSync(sh.path('stdout')).isSymbolicLink());
   assert.equal(readFileSync(sh.path('monday'), 'utf8'), 'older\n');
-  for (const name of ['piped', 'redirected', 'read', 'latest']) {
+  for (const name of ['piped', 'redirected', 'read', 'both', 'latest']) {
     const bytes = readFileSync(sh.path(name));
     assert.ok(bytes.length > 300_000, name);
     const hash = createHash('sha256').update(bytes.subarray(0, -32)).digest();
@@ -150,7 +151,7 @@ test("commands that Go's etcdctl lets wait have no default timeout", async (t) =
     unset ETCDCTL_COMMAND_TIMEOUT
     kill -STOP ${pid}
     etcdctl role add a & role=$!
-    etcdctl user list & user=$!
+    etcdctl user list --command-timeout=0 & user=$!
     etcdctl lease list & lease=$!
     printf '\\n\\n\\n' | etcdctl txn & txn=$!
     ! etcdctl get a
