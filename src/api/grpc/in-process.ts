@@ -24,7 +24,6 @@ import {
   type LocalCallOptions,
 } from '../../rpc/grpc/local-call.js';
 import type { GrpcMethods, Peer, ServerCall } from '../../rpc/server-call.js';
-import type { MemberView } from '../server-views.js';
 import { IDENTITY_FIELDS } from './callers.js';
 
 /** In-process messages have no length of their own: the outer request was measured. */
@@ -39,7 +38,6 @@ interface WaitingWork {
 
 export class InProcess {
   private readonly host: Host;
-  private readonly server: MemberView;
   private readonly methods: GrpcServer;
   /** Outer calls that wait for something, with what they wait for. */
   private readonly waiting = new Map<ServerCall, WaitingWork>();
@@ -47,10 +45,9 @@ export class InProcess {
   /** A cancel listener may run before its call is over. */
   private readonly cancelled = new WeakSet<ServerCall>();
 
-  constructor(methods: GrpcMethods, server: MemberView) {
-    this.host = server.host;
-    this.server = server;
-    const { clock, timers, compression } = server.host;
+  constructor(methods: GrpcMethods, host: Host) {
+    this.host = host;
+    const { clock, timers, compression } = host;
     this.methods = new GrpcServer({
       ...{ clock, timers, compression, methods },
       receiveBytesMax: MESSAGE_BYTES_MAX,
@@ -70,13 +67,6 @@ export class InProcess {
     const isAbandoned = (): boolean => outer.isAbandoned?.() || this.cancelled.has(outer);
     const options = { peer, authority, metadata, trace, isAbandoned, account: outer.origin };
     return new InProcessPort(this.host, this.methods, options, (error) => this.fail(outer, error));
-  }
-
-  /** Runs at once, unless the disk is delayed: then a linearizable read must show that entries are still applied. */
-  whenApplying(outer: ServerCall, run: () => void): void {
-    const { server } = this;
-    if (!server.availability.isStorageDelayed) run();
-    else server.read((error) => (error === undefined ? run() : this.end(outer, error)));
   }
 
   /** Whether a call was made through `portOf`. */

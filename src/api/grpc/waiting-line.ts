@@ -29,11 +29,9 @@ export function waitInLine(
   answerOf: (place: Place, lease: bigint) => Uint8Array,
 ): void {
   const port = inProcess.portOf(call);
-  // A member can remove a failed call's key only after it has applied the write of that key.
-  const stand = (lease: bigint): void =>
-    inProcess.whenApplying(call, () => {
-      if (!call.isOver()) new Waiting(inProcess, call, port, request, lease, answerOf);
-    });
+  const stand = (lease: bigint): void => {
+    if (!call.isOver()) new Waiting(inProcess, call, port, request, lease, answerOf);
+  };
   if (request.lease !== 0n) {
     stand(request.lease);
     return;

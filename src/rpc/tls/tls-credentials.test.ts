@@ -135,6 +135,19 @@ test('a broken pair falls back to the newest one, also where no handshake has us
   credentials.server([]);
   world.write('/server.pem', addressPem);
   assert.deepEqual(used(), [clientPem, clientPem]);
+  assert.equal(credentials.client(['never dialed'], []).certificatePem, clientPem);
+});
+
+test('a CA that was added and removed again does not return with a broken CA file', () => {
+  const world = new World();
+  const credentials = world.credentials({ ...SERVER, trustedCaPath: '/ca.pem' });
+  credentials.server(['h2']);
+  world.write('/ca.pem', caPem + addressPem);
+  credentials.server([]);
+  for (const text of [caPem, '']) {
+    world.write('/ca.pem', text);
+    assert.equal(credentials.server(['h2']).caPem, caPem);
+  }
 });
 
 test('a CA file with an incomplete certificate is used, with one warning', () => {

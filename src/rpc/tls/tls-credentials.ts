@@ -162,8 +162,12 @@ export class TlsCredentials {
 
   /** For a handshake that begins now; a text says why there can be none. */
   server(alpn: readonly string[]): TlsServerOptions | string {
-    const read = this.readServer(alpn);
-    return this.latest(this.servers, alpn.join(), read, () => this.readServerPair());
+    const { trustedCaPath, requiresClientCertificate } = this.options;
+    return this.latest(this.servers, alpn.join(), this.readServerPair(), (files) => ({
+      ...{ certificatePem: '', keyPem: '', ...files },
+      ...this.shared(alpn),
+      requireClientCertificate: requiresClientCertificate || trustedCaPath !== '',
+    }));
   }
 
   /**
@@ -172,9 +176,17 @@ export class TlsCredentials {
    */
   client(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
     const key = `${hosts.join()} ${alpn.join()}`;
-    return this.latest(this.clients, key, this.readClient(hosts, alpn), () =>
-      this.readClientPair(),
-    );
+    const [host = ''] = hosts;
+    return this.latest(this.clients, key, this.readClientPair(), (files) => ({
+      ...files,
+      ...this.shared(alpn),
+      serverName: parseIpAddress(host) === undefined ? host : '',
+      skipVerification: this.selfSigned !== undefined,
+      judgeServer: (certificate) =>
+        serverComplaint(certificate, hosts) ??
+        this.listRefusal(certificate) ??
+        this.revokedServerError(certificate),
+    }));
   }
 
   /** Of the certificates that a handshake would use now. Logs those that need attention. */
@@ -234,45 +246,14 @@ export class TlsCredentials {
     });
   }
 
-  private readServer(alpn: readonly string[]): TlsServerOptions | string {
-    const { certPath, keyPath, trustedCaPath, requiresClientCertificate } = this.options;
-    if (certPath === '' && keyPath === '' && this.selfSigned === undefined) return NOT_PRESENTED;
-    if (this.selfSigned === undefined && (certPath === '' || keyPath === '')) {
+  private readServerPair(): PemPair | string {
+    const { certPath, keyPath } = this.options;
+    if (this.selfSigned !== undefined) return this.selfSigned.read();
+    if (certPath === '' && keyPath === '') return NOT_PRESENTED;
+    if (certPath === '' || keyPath === '') {
       return `KeyFile and CertFile must both be present[key: ${keyPath}, cert: ${certPath}]`;
     }
-    const pair = this.readServerPair();
-    if (typeof pair === 'string') return pair;
-    const authorities = this.cas.read();
-    if (typeof authorities === 'string') return authorities;
-    return {
-      ...pair,
-      ...this.shared(alpn),
-      ...(authorities !== undefined && { caPem: authorities.text }),
-      requireClientCertificate: requiresClientCertificate || trustedCaPath !== '',
-    };
-  }
-
-  private readServerPair(): PemPair | string {
-    return this.selfSigned?.read() ?? readPair(this.ports.host.disk, this.options);
-  }
-
-  private readClient(hosts: readonly string[], alpn: readonly string[]): TlsClientOptions | string {
-    const [host = ''] = hosts;
-    const pair = this.readClientPair();
-    if (typeof pair === 'string') return pair;
-    const authorities = this.cas.read();
-    if (typeof authorities === 'string') return authorities;
-    return {
-      ...pair,
-      ...this.shared(alpn),
-      ...(authorities !== undefined && { caPem: authorities.text }),
-      serverName: parseIpAddress(host) === undefined ? host : '',
-      skipVerification: this.selfSigned !== undefined,
-      judgeServer: (certificate) =>
-        serverComplaint(certificate, hosts) ??
-        this.listRefusal(certificate) ??
-        this.revokedServerError(certificate),
-    };
+    return readPair(this.ports.host.disk, { certPath, keyPath });
   }
 
   /** undefined: we show none. */
@@ -300,41 +281,45 @@ export class TlsCredentials {
     };
   }
 
-  /** What was answered last, if the files still say the same or do not fit. */
+  /** The same object while the files are the same. For a file that cannot be used, its last good version counts. */
   private latest<Options extends TlsServerOptions | TlsClientOptions>(
     known: Map<string, Options>,
     key: string,
-    read: Options | string,
-    readOwnPair: () => PemPair | string | undefined,
+    pair: PemPair | string | undefined,
+    optionsOf: (files: LoadedFiles) => Options,
   ): Options | string {
-    const former = known.get(key);
-    if (typeof read !== 'string' && former !== undefined && isSame(read, former)) return former;
-    const complaint = typeof read === 'string' ? read : this.loadError(read);
     const side = known === this.clients && this.clientPaths() ? 'client' : 'server';
-    if (typeof read !== 'string' && complaint === undefined) {
-      known.set(key, read);
-      this.usable[side] = filesOf(read);
+    const load = (files: LoadedFiles): Options | string => {
+      const former = known.get(key);
+      const options = former !== undefined && isSame(files, former) ? former : optionsOf(files);
+      const error = options === former ? undefined : this.loadError(options);
+      if (error !== undefined) return error;
+      known.set(key, options);
+      this.usable[side] = files;
+      return options;
+    };
+    const cas = this.cas.read();
+    const ca = typeof cas === 'string' ? cas : cas && { caPem: cas.text };
+    const former = known.get(key);
+    const read =
+      typeof pair === 'string' ? pair : typeof ca === 'string' ? ca : load({ ...pair, ...ca });
+    if (typeof read !== 'string') {
       this.checkCaFile(read.caPem);
-      this.warned = undefined;
+      if (read !== former) this.warned = undefined;
       return read;
     }
-    if (former === undefined) return complaint ?? NOT_PRESENTED;
-    if (this.warned !== complaint) {
+    const usable = this.usable[side];
+    if (usable === undefined) return read;
+    if (this.warned !== read) {
       this.ports.log.warn('failed to reload the TLS files; keeping the previous certificates', {
-        error: complaint,
+        error: read,
       });
-      this.warned = complaint;
+      this.warned = read;
     }
     // A broken pair must not keep a removed CA trusted, nor a broken CA file hold back a renewal.
-    const cas = this.cas.read();
-    const part = typeof cas === 'string' ? readOwnPair() : cas && { caPem: cas.text };
-    const usable = { ...former, ...this.usable[side] };
-    const mixed = typeof part === 'object' ? { ...usable, ...part } : usable;
-    const chosen = isSame(mixed, usable) || this.loadError(mixed) !== undefined ? usable : mixed;
-    if (isSame(chosen, former)) return former;
-    known.set(key, chosen);
-    this.usable[side] = filesOf(chosen);
-    return chosen;
+    const part = typeof ca === 'string' ? pair : ca;
+    const mixed = typeof part === 'object' ? load({ ...usable, ...part }) : undefined;
+    return typeof mixed === 'object' ? mixed : load(usable);
   }
 
   private loadError(read: TlsServerOptions | TlsClientOptions): string | undefined {
@@ -402,17 +387,7 @@ export class TlsCredentials {
 
 type LoadedFiles = Pick<TlsClientOptions, 'certificatePem' | 'keyPem' | 'caPem'>;
 
-function filesOf({ certificatePem, keyPem, caPem }: LoadedFiles): LoadedFiles {
-  return {
-    ...(certificatePem !== undefined && keyPem !== undefined && { certificatePem, keyPem }),
-    ...(caPem !== undefined && { caPem }),
-  };
-}
-
-function isSame(
-  one: TlsServerOptions | TlsClientOptions,
-  other: TlsServerOptions | TlsClientOptions,
-): boolean {
+function isSame(one: LoadedFiles, other: LoadedFiles): boolean {
   return (
     one.certificatePem === other.certificatePem &&
     one.keyPem === other.keyPem &&
