@@ -193,5 +193,8 @@ scenario('a member that cannot apply takes no lock, and releases one', 3, async 
   await cluster.sleep(2000);
   await assert.rejects(stalled.rpc.lock.unlock({ key }, { timeoutMs: 2000 }), /deadline/);
   await assert.rejects(lock(stalled, first), /deadline/);
+  // As clientv3's Mutex joins the queue.
+  const success = [{ requestPut: { key: 'job/1', lease: first.id } }];
+  await assert.rejects(stalled.rpc.kv.txn({ success }, { timeoutMs: 2000 }), /deadline/);
   await lock(healthy, second);
 });

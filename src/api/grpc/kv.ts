@@ -80,6 +80,14 @@ export function kvHandlers(server: KvServer): Handlers<'KV'> {
   };
 }
 
+/**
+ * A member that forwards such a Txn and cannot apply it would fail the call, and keep renewing the lease of
+ * its key. A linearizable read first shows that it still applies entries.
+ */
+function mayTakeLock({ success }: TxnRequest): boolean {
+  return success.some(({ requestPut }) => Boolean(requestPut?.lease));
+}
+
 class KvService {
   private readonly server: KvServer;
   /** Small responses are cut from blocks: an array of its own costs more than its bytes. */
@@ -235,7 +243,13 @@ class KvService {
     }
     call.trace?.begin('txn', txnAttributes(request));
     if (isReadOnlyTxn(request)) this.readOnlyTxn(request, call);
-    else if (!putsAfterOpenDelete(request)) this.proposeTxn(request, call, bytes);
+    else if (this.server.availability.isStorageDelayed && mayTakeLock(request))
+      this.afterBarrier(false, call, () => this.writeTxn(request, call, bytes));
+    else this.writeTxn(request, call, bytes);
+  }
+
+  private writeTxn(request: TxnRequest, call: ServerCall, bytes: Uint8Array): void {
+    if (!putsAfterOpenDelete(request)) this.proposeTxn(request, call, bytes);
     else {
       this.server.administration.implementations.check((areAllEtcdTs) => {
         if (areAllEtcdTs) this.proposeTxn(request, call, bytes);
