@@ -2,7 +2,7 @@
 // replaced by a rename, as in Go's etcdctl: a link such as `latest.db` leads to an older backup.
 
 import { type BigIntStats, fstatSync } from 'node:fs';
-import { lstat, stat } from 'node:fs/promises';
+import { readlink, stat } from 'node:fs/promises';
 import { badArguments } from '../../../command/failure.js';
 
 export interface Target {
@@ -13,7 +13,7 @@ export interface Target {
 export async function targetOf(path: string): Promise<Target> {
   const stats = await stat(path, { bigint: true }).catch(() => undefined);
   const [stdout, stderr] = [1, 2].map((descriptor) => fstatSync(descriptor, { bigint: true }));
-  const isFile = (await lstat(path).catch(() => undefined))?.isFile();
+  const isFile = stats?.isFile() && (await readlink(path).catch(() => undefined)) === undefined;
   if (path === '-' || (!isFile && isSame(stats, stdout))) {
     if (process.stdout.isTTY)
       throw badArguments('standard output is a terminal; redirect it, or name a file');
