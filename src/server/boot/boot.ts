@@ -348,8 +348,9 @@ class Boot {
       this.guarded(next);
     };
     // Restores that the operator has let serve together must not be kept apart when the flag is removed.
-    if (!member.checksRestore && origin?.revision) begin(undefined);
-    else if (origin !== undefined || last !== undefined || !member.checksRestore) next();
+    if (!member.checksRestore && origin?.digest)
+      backend.beginHistory({ ...origin, digest: 0 }, backend.history());
+    if (origin !== undefined || last !== undefined || !member.checksRestore) next();
     else if (isJustRestored(opened)) {
       log.info('hashing the restored data to compare it with the other members');
       this.opening = takeFingerprint(host, opened, begin);

@@ -13,6 +13,7 @@ test('both sides draw the same conclusion', () => {
     ['origin:0 2@5', 'origin:10', /only one of them was restored, at revision 10/],
     ['origin:9', 'origin:10', /restored at revisions 9 and 10/],
     ['origin:10#1', 'origin:10#2', /other keys.*at revision 10/],
+    ['origin:10#1', 'origin:10#0', undefined],
     ['2@5 2@8', '2@5 2@20', undefined],
     ['2@5#1 2@8', '2@5#2 2@20', /term 2 begins with different entries/],
     ['2@5 3@9 3@10', '2@5 3@12', /term 3 begins with different entries/],

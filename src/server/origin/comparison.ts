@@ -49,7 +49,7 @@ function originConflict(one: Origin | undefined, other: Origin | undefined): str
   const [low, high] = [one.revision, other.revision].sort((a, b) => a - b);
   if (low === 0 && high > 0) return `only one of them was restored, at revision ${high}`;
   if (low !== high) return `they were restored at revisions ${low} and ${high}`;
-  return one.digest === other.digest
+  return one.digest === other.digest || one.digest === 0 || other.digest === 0
     ? undefined
     : `they were restored separately, or with other keys, leases, users or alarms, at revision ${low}`;
 }

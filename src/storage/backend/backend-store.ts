@@ -315,8 +315,8 @@ export class Store implements Backend {
     return this.applied.value();
   }
 
-  beginHistory(origin: Origin | undefined): void {
-    this.applied = new AppliedHistory({ origin, terms: [] }, this.term);
+  beginHistory(origin: Origin | undefined, known: History = { terms: [] }): void {
+    this.applied = new AppliedHistory({ ...known, origin }, this.term);
   }
 
   consistentIndex(): number {

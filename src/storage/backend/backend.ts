@@ -171,8 +171,8 @@ export interface Backend {
   setConsistentIndex(index: number, term: number, data?: Uint8Array): void;
   /** Up to the consistent index. It includes each entry whose `data` was passed along. */
   history(): History;
-  /** Forgets the history, from the next commit on. */
-  beginHistory(origin: Origin | undefined): void;
+  /** Forgets the history except for the entries of `known`, from the next commit on. */
+  beginHistory(origin: Origin | undefined, known?: History): void;
   /** The newest, as set or as found in the file; 0 if never set. */
   consistentIndex(): number;
   consistentTerm(): number;

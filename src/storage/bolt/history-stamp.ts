@@ -25,6 +25,7 @@ export interface EntryMark {
 export interface Origin {
   /** 0 after a bootstrap. */
   readonly revision: number;
+  /** 0 if it is not to be compared. */
   readonly digest: number;
 }
 

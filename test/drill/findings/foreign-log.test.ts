@@ -162,3 +162,18 @@ scenario(
     await cluster.until(() => cluster.hasAllKeys(hosts[1]));
   },
 );
+
+scenario(
+  'after a start with --restore-check=false, a member that was not restored is still kept apart',
+  { voters: 3 },
+  async (cluster) => {
+    const [old, ...restored] = cluster.hosts.slice(0, 3).reverse();
+    await restore(cluster, restored, () => cluster.kill(old));
+    for (const flag of [false, true, false]) {
+      await cluster.run(...restored.filter(({ isRunning }) => isRunning).map((host) => stop(host)));
+      await cluster.start(restored, () => ({ 'restore-check=false': flag || undefined }));
+    }
+    await cluster.run(start(old, { isBackground: true }));
+    await cluster.until(() => /only one of them was restored/.test(old.run.process.stderr));
+  },
+);
