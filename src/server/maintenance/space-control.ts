@@ -133,12 +133,12 @@ export class SpaceControl {
   }
 
   private actsForLeader(): boolean {
+    if (this.pacer === undefined) return false;
     const { state, localId } = this.member;
-    if (this.pacer === undefined || state.membership.member(localId)?.isLearner !== false)
-      return false;
     const sizes = this.sizes();
-    if (!this.isLeader && plans.hasLowerQuota(sizes)) return false;
-    return this.ports.followsGoEtcd() || plans.lacksDisk(sizes);
+    if (plans.hasLowerQuota(sizes)) return false;
+    const isVoter = state.membership.member(localId)?.isLearner === false;
+    return plans.lacksDisk(sizes) || (isVoter && this.ports.followsGoEtcd());
   }
 
   private measure(nowMs: number): void {

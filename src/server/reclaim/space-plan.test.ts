@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateLive, fits, lacksDisk, planSpace } from './space-plan.js';
+import { estimateLive, fits, hasLowerQuota, lacksDisk, planSpace } from './space-plan.js';
 
 const FILE_MAX = 1000 + 2 ** 28;
 
@@ -146,6 +146,10 @@ const DECISIONS = {
     [{ history: 1010, isLeader: false }, ['leader']],
     [{ history: 1010, isLeader: false, floorRevision: 0 }, []],
   ],
+  hasLowerQuota: [
+    [{ history: 1900 }, false],
+    [{ live: 101, history: 1900 }, true],
+  ],
   lacksDisk: [
     [{}, false],
     [{ noDisk: true, spare: 1250 }, false],
@@ -176,7 +180,12 @@ for (const [decision, rows] of Object.entries(DECISIONS))
   test(`the space plan: ${decision}`, () => {
     for (const [given, expected] of rows) {
       const facts = factsOf(given);
-      const plan = { ...planSpace(facts), fits: fits(facts, 100), lacksDisk: lacksDisk(facts) };
+      const plan = {
+        ...planSpace(facts),
+        fits: fits(facts, 100),
+        lacksDisk: lacksDisk(facts),
+        hasLowerQuota: hasLowerQuota(facts),
+      };
       assert.deepEqual(plan[decision], expected, JSON.stringify(given));
     }
   });

@@ -36,6 +36,8 @@ export const QUOTA_SHARES = {
   delay: 1.1,
   /** The file that a full quota needs, with its free pages. */
   file: 1.35,
+  /** The quota that the manual gives to Go etcd members. */
+  other: 2,
 } as const;
 
 /** Of the history that fits. Each compaction reads all live data, so it must be worth that. */
@@ -90,7 +92,7 @@ export interface SpaceSizes {
 
 export interface SpaceFacts extends SpaceSizes {
   readonly options: Pick<MemberOptions, 'autoDefragRatio' | 'autoDefragMinBytes'>;
-  /** Also on a voter that cannot rely on its leader: that is Go etcd, or `lacksDisk` holds. */
+  /** Also on a member that cannot rely on its leader: that is Go etcd, or `lacksDisk` holds. */
   readonly isLeader: boolean;
   /** Whether a put, a transaction or a lease grant was applied since the database last had space. */
   readonly hasWrite: boolean;
@@ -171,7 +173,7 @@ export function lacksDisk(sizes: SpaceSizes): boolean {
 
 /** Whether the cluster has kept far more than this member's quota, which may thus be mistyped. */
 export function hasLowerQuota(sizes: SpaceSizes): boolean {
-  return usedBytes(sizes) > QUOTA_SHARES.file * sizes.quotaBytes;
+  return usedBytes(sizes) > QUOTA_SHARES.other * sizes.quotaBytes;
 }
 
 export function usedBytes({ inUseBytes, pendingBytes }: SpaceSizes): number {

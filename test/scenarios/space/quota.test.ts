@@ -243,13 +243,15 @@ test('the followers of a Go etcd leader discard history in its place', () => {
   assert.ok(go.running().isLeader() && keptOf(go) > 35 && keptOf(go) < 50, `${keptOf(go)}`);
 });
 
-test('a follower of Go etcd discards nothing if the cluster already keeps far more than its quota', () => {
-  let isKnown = false;
-  const go = goLeader(1e7, () => isKnown);
-  rewrite(go, 75, 5);
-  isKnown = true;
-  rewrite(go, 10, 5);
-  assert.equal(compactedOf(go), -1);
+test('a follower of Go etcd discards nothing if the cluster keeps over twice its quota', () => {
+  for (const count of [80, 105]) {
+    let isKnown = false;
+    const go = goLeader(1e7, () => isKnown);
+    rewrite(go, count, 5, 100);
+    isKnown = true;
+    rewrite(go, 10, 5);
+    assert.equal(compactedOf(go) > 0, count === 80);
+  }
 });
 
 test('a new leader with a lower quota discards history only at the next write', () => {

@@ -257,3 +257,11 @@ test('history that fills the quota of a member with --auto-reclaim needs no comp
   };
   assert.deepEqual([await compacts('a'), await compacts('c')], [false, true]);
 });
+
+test('live data that fills the quota needs a higher one, also while the alarmed member is down', async () => {
+  const text =
+    'etcd_server_reclaim_actions_total{action="compaction"} 1\netcd_server_reclaim_obstacle{reason="live-data"} 1\n';
+  const up = { ...full(1e9), text };
+  const { commands } = await findingsOf([DOWN, up, up], usageOf(9e8, 5e7));
+  assert.match(commands, /--quota-backend-bytes/);
+});

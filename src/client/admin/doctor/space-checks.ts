@@ -134,7 +134,9 @@ function remedy(facts: ClusterFacts, alarmed: readonly string[]): Advice {
     .filter(({ isUp }) => isUp)
     .sort((a, b) => Number(a.isLearner) - Number(b.isLearner));
   // History fills the quota of a member with --auto-reclaim on purpose.
-  if (!up.some((one) => isFull(one) && (!reclaims(one) || alarmed.includes(one.id)))) {
+  const copes = (one: MemberFacts): boolean =>
+    reclaims(one) && !alarmed.includes(one.id) && reclaimObstacles(one).length === 0;
+  if (!up.some((one) => isFull(one) && !copes(one))) {
     const large = up.filter(({ id, status }) =>
       status ? !fits(status.dbBytes, status.quotaBytes) : alarmed.includes(id),
     );
