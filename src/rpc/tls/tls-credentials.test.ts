@@ -44,6 +44,10 @@ test('what cannot be used is told in the words of Go', () => {
       { ...SERVER, clientKeyPath: '/client.key' },
       'ClientKeyFile and ClientCertFile must both be present or both absent: key: /client.key, cert: ]',
     ],
+    [
+      { keyPath: '/server.key' },
+      'KeyFile and CertFile must both be present[key: /server.key, cert: ]',
+    ],
     [{ clientKeyPath: '/client.key', crlPath: '/missing' }, undefined],
     [{ ...SERVER, certPath: '/missing' }, 'open /missing: no such file or directory'],
     [{ ...SERVER, certPath: '/folder' }, 'read /folder: is a directory'],
@@ -148,6 +152,31 @@ test('a CA that was added and removed again does not return with a broken CA fil
     world.write('/ca.pem', text);
     assert.equal(credentials.server(['h2']).caPem, caPem);
   }
+});
+
+test('a call names its server unless that is an address, and verifies it', () => {
+  const credentials = new World().credentials(SERVER);
+  const [named, numeric] = ['a', '10.0.0.1'].map((host) => credentials.client([host], []));
+  assert.deepEqual(
+    [named.serverName, numeric.serverName, named.skipVerification],
+    ['a', '', false],
+  );
+  assert.equal(new World().credentials({}).server([]), 'KeyFile and CertFile are not presented');
+});
+
+test('a mismatch is logged again only after new files were loaded', () => {
+  const world = new World();
+  const credentials = world.credentials(SERVER);
+  const write = (path, text) => {
+    world.write(path, text);
+    credentials.server([]);
+    return world.lines.length;
+  };
+  const counts = [serverPem, clientPem, serverPem, clientPem].map((pem) =>
+    write('/server.pem', pem),
+  );
+  assert.deepEqual(counts, [0, 1, 1, 1]);
+  assert.deepEqual([write('/server.key', clientKeyPem), write('/server.pem', serverPem)], [1, 2]);
 });
 
 test('a CA file with an incomplete certificate is used, with one warning', () => {

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
+import { FOREIGN_MEMBER, STALE_REPLICA, STALLED_MEMBER } from '../../base/errors.js';
 import { Availability } from './availability.js';
 
-function fixture(turnsClientsAway) {
+function fixture(turnsClientsAway, isForeign = () => false) {
   const [replica, storage] = [{ isServing: true }, { isUnready: false }];
   const events = [];
   const options = { turnsClientsAway, electionTimeoutMs: 1000, heartbeatIntervalMs: 100 };
@@ -15,7 +15,7 @@ function fixture(turnsClientsAway) {
     actions,
     replica,
     storage,
-    isForeign: () => false,
+    isForeign,
   });
   availability.observer = {
     onChanged: (error) => events.push(error),
@@ -47,4 +47,21 @@ test('by default, a stalled member is only unready', () => {
     [after(20), availability.error, availability.readinessError],
     [[], undefined, STALLED_MEMBER],
   );
+});
+
+test('a member of another history disconnects its clients until it has a leader again', () => {
+  let isForeign = true;
+  const { availability, after } = fixture(false, () => isForeign);
+  assert.equal(availability.error, undefined);
+  assert.deepEqual([1, 4, 1].map(after), [[FOREIGN_MEMBER, 'cut'], [], ['cut']]);
+  isForeign = false;
+  assert.deepEqual(after(20), [undefined]);
+});
+
+test('a delayed disk is reported before the member is unready', () => {
+  const { storage, availability } = fixture(false);
+  for (const isDelayed of [true, false]) {
+    storage.isDelayed = isDelayed;
+    assert.deepEqual([availability.isStorageDelayed, availability.error], [isDelayed, undefined]);
+  }
 });
