@@ -1,8 +1,9 @@
 // Every decision about database space, as a pure function of what one member knows.
 //
-// Retained history goes only when a write finds the leader's quota full, and only the oldest part. While
-// that compaction runs, the file may exceed the quota, and a burst of writes is delayed. The quota only
-// selects a write's response, never its effect, so members may differ in quotas and flags.
+// Retained history goes only when a write finds the leader's quota full, and only the oldest part. A member
+// that follows Go etcd, or whose disk is nearly full, decides as a leader does. While that compaction runs,
+// the file may exceed the quota, and a burst of writes is delayed. The quota only selects a write's
+// response, never its effect, so members may differ in quotas and flags.
 
 import type { ReclaimObstacle } from '../../base/reclaim-obstacles.js';
 import type { MemberId, Revision } from '../../base/units.js';
