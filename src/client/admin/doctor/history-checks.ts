@@ -91,9 +91,12 @@ function continuation(
   const newer = rest.filter((one) => revisionOf(one) > revisionOf(side)).map(sideText);
   const warning = newer.length > 0 ? ` That includes newer data: ${newer.join('; ')}.` : '';
   const loss = `The writes that only ${namesOf(others)} had then remain only in the moved directories.${warning} ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`;
-  if (servingVoters(side).length > 0) {
-    const listed = others.filter(({ id }) => side[0].memberIds?.includes(id) ?? true);
-    const commands = replaceCommands(others, side, listed);
+  const isListed = ({ id }: MemberFacts): boolean => side[0].memberIds?.includes(id) ?? true;
+  const voters = members.filter((one) => isListed(one) && !one.isLearner);
+  // Go etcd does not compare histories, so one leader may have followers on both sides.
+  const keepsQuorum = 2 * voters.filter((one) => !others.includes(one)).length > voters.length;
+  if (servingVoters(side).length > 0 && keepsQuorum) {
+    const commands = replaceCommands(others, side, others.filter(isListed));
     return { fix: `Replace ${namesOf(others)}. ${loss}`, commands };
   }
   const condition = members.every(({ status }) => status)

@@ -1,0 +1,53 @@
+// Which commands continue one of two histories. test/drill/findings/foreign-log.test.ts follows them.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { splitHistories } from './history-checks.js';
+import { Metrics } from './metrics-text.js';
+
+/** All members have a leader, and the first one reports the last one as foreign. */
+function commandsOf(ids, changes = {}) {
+  const members = [...ids].map((id, at) => ({
+    id,
+    name: id,
+    isUp: true,
+    isEtcdTs: true,
+    endpoint: `http://${id}:2379`,
+    status: { hasLeader: true, revision: 10 + at },
+    metrics: new Metrics(at === 0 ? `etcd_server_foreign_peer{Remote="${ids.at(-1)}"} 1\n` : ''),
+    ...changes[id],
+  }));
+  const choices = splitHistories({ members }).filter(({ severity }) => severity === 'info');
+  return choices.map(({ commands }) =>
+    ['--force-new-cluster', 'member remove', '--join'].find((word) =>
+      commands.join().includes(word),
+    ),
+  );
+}
+
+test('a history whose quorum needs the other members is continued with a forced start', () => {
+  assert.deepEqual(commandsOf('abc'), ['member remove', '--force-new-cluster']);
+  assert.deepEqual(commandsOf('abcd'), ['member remove', '--force-new-cluster']);
+  assert.deepEqual(commandsOf('ab'), ['--force-new-cluster', '--force-new-cluster']);
+});
+
+test('learners do not count for that quorum', () => {
+  const learner = { isLearner: true };
+  assert.deepEqual(commandsOf('abc', { b: learner, c: learner }), [
+    '--force-new-cluster',
+    'member remove',
+  ]);
+  assert.deepEqual(commandsOf('abc', { b: learner }), [
+    '--force-new-cluster',
+    '--force-new-cluster',
+  ]);
+});
+
+test('members that a history does not list do not count for its quorum', () => {
+  assert.deepEqual(commandsOf('abc', { a: { memberIds: ['a'] } }), ['member remove', '--join']);
+});
+
+test('a voter that doctor does not reach counts for the history that has a leader', () => {
+  const unreached = { isUp: false, status: undefined };
+  assert.equal(commandsOf('abc', { b: unreached })[0], 'member remove');
+});
