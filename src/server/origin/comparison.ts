@@ -30,8 +30,11 @@ export function conflictOf(one: Known, other: Known): string | undefined {
 export function continues(later: History, earlier: History): boolean {
   if (earlier.last === undefined) {
     const { origin } = earlier;
+    if (origin === undefined || later.origin === undefined) return false;
+    // --restore-check=false clears the digest of a restore.
+    const isKnown = origin.revision === 0 || origin.digest !== 0;
     return (
-      origin !== undefined && later.origin !== undefined && !originConflict(origin, later.origin)
+      isKnown && origin.revision === later.origin.revision && origin.digest === later.origin.digest
     );
   }
   const newest = earlier.terms.at(-1);
