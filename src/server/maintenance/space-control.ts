@@ -41,7 +41,7 @@ export class SpaceControl {
   /** Undefined from a defragmentation until the next estimate. */
   private denseOverhead: number | undefined = 1;
   private hasWrite = false;
-  private isLeader = false;
+  private mayCompact = false;
   /** Since the last plan. */
   private writtenBytes = 0;
   private allowanceBytes = Infinity;
@@ -112,9 +112,9 @@ export class SpaceControl {
     const nowMs = this.nowMs();
     this.measure(nowMs);
     // The writes of an earlier leader were measured by that leader's quota.
-    const isLeader = this.member.isLeader() || this.actsForLeader();
-    if (isLeader && !this.isLeader) this.hasWrite = false;
-    this.isLeader = isLeader;
+    const mayCompact = this.member.isLeader() || this.actsForLeader();
+    if (mayCompact && !this.mayCompact) this.hasWrite = false;
+    this.mayCompact = mayCompact;
     const facts = this.facts(nowMs);
     const plan = plans.planSpace(facts);
     this.hasWrite &&= plan.isFull;
@@ -188,7 +188,7 @@ export class SpaceControl {
     return {
       ...sizes,
       options: member.options,
-      isLeader: this.isLeader,
+      mayCompact: this.mayCompact,
       hasWrite: this.hasWrite,
       isDelaying: this.pacer?.isDelaying ?? false,
       floorRevision: this.ages.revisionAt(FLOOR_AGE_MS) ?? 0,

@@ -93,8 +93,8 @@ export interface SpaceSizes {
 
 export interface SpaceFacts extends SpaceSizes {
   readonly options: Pick<MemberOptions, 'autoDefragRatio' | 'autoDefragMinBytes'>;
-  /** Also on a member that cannot rely on its leader: that is Go etcd, or `lacksDisk` holds. */
-  readonly isLeader: boolean;
+  /** True on the leader, and on a member that cannot rely on its leader: that is Go etcd, or `lacksDisk` holds. */
+  readonly mayCompact: boolean;
   /** Whether a put, a transaction or a lease grant was applied since the database last had space. */
   readonly hasWrite: boolean;
   readonly isDelaying: boolean;
@@ -134,7 +134,7 @@ export function planSpace(facts: SpaceFacts): SpacePlan {
   const allowanceBytes = delayBytes(facts) - usedBytes(facts);
   return {
     appliesRetention: isRetentionDue(facts),
-    compact: facts.isLeader ? revision : undefined,
+    compact: facts.mayCompact ? revision : undefined,
     allowanceBytes,
     defragments: isDefragmentationDue(facts),
     disarm: facts.alarms.filter((alarm) => hasEnded(facts, alarm)).map(({ memberId }) => memberId),
@@ -224,7 +224,7 @@ function delayBytes(facts: SpaceFacts): number {
   const markBytes = reclaim.hasDiskSpace
     ? QUOTA_SHARES.delay * quotaBytes
     : limit + HARD_DELAY_SHARE * (quotaBytes - limit);
-  if (facts.isLeader) return markBytes;
+  if (facts.mayCompact) return markBytes;
   // Nor does it free history that the leader chooses to keep.
   return markBytes + reclaim.estimate.overhead * bytesUpTo(reclaim.history, facts.floorRevision);
 }
@@ -287,7 +287,7 @@ function hasEnded(facts: SpaceFacts, { member }: AutomaticAlarm): boolean {
   const mayEnd =
     member === 'local'
       ? isAutomatic(facts) || facts.fileBytes < facts.alarmedBytes
-      : isAutomatic(facts) && facts.isLeader;
+      : isAutomatic(facts) && facts.mayCompact;
   const share = facts.reclaim ? QUOTA_SHARES.reclaimMargin : QUOTA_SHARES.margin;
   return mayEnd && fits(facts, Math.min(share * facts.quotaBytes, MARGIN_BYTES_MAX));
 }
@@ -312,7 +312,7 @@ function obstaclesOf(
     pinned: isPinned,
     'disk-full': facts.fileBytes > QUOTA_SHARES.pressure * quotaBytes && !reclaim.hasDiskSpace,
     'write-rate': facts.isDelaying && planned.isDelayed && !isPinned,
-    leader: isOver && !facts.isLeader && planned.revision !== undefined,
+    leader: isOver && !facts.mayCompact && planned.revision !== undefined,
   };
   return (Object.keys(present) as ReclaimObstacle[]).filter((reason) => present[reason]);
 }
