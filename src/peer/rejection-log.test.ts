@@ -93,3 +93,18 @@ test('members that agree log no warning', () => {
     [],
   );
 });
+
+test('a process with another history is logged, unless the host reports that member itself', () => {
+  const start =
+    "warn rejected a second process that has a connected member's ID and another history";
+  for (const isReported of [false, true]) {
+    const { world, a, b } = members();
+    Object.assign(b, { onGreeting: () => false, blocks: () => isReported });
+    a.meet(b);
+    world.time.advance(1000);
+    assert.deepEqual(
+      logged(b, start).map((fields) => fields['remote-peer-server-name']),
+      isReported ? [] : ['1'],
+    );
+  }
+});
