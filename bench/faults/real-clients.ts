@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { statusOf } from '../../test/harness/cluster-processes.js';
 import { findApiServer } from '../../test/harness/kube-apiserver.js';
 import { findOracles, ROOT } from '../../test/harness/oracles.js';
-import { previousRelease } from '../../test/harness/previous-release.js';
+import { previousRelease } from '../../test/harness/release-checkout.js';
 import type { Figures, Marks } from '../load/figures-table.js';
 import { Programs } from '../load/programs.js';
 import { findGoClient, startGoClient } from './go-client.js';

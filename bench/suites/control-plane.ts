@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { findCondaProgram } from '../../test/harness/conda-programs.js';
 import { findApiServer } from '../../test/harness/kube-apiserver.js';
 import { findOracles, OUR_ETCD } from '../../test/harness/oracles.js';
-import { previousRelease } from '../../test/harness/previous-release.js';
+import { previousRelease } from '../../test/harness/release-checkout.js';
 import { type Run, runOn, type Settings } from '../control-plane/run.js';
 import { LOST_LEASE, RELIST, regressions, stepsWith } from '../control-plane/verdict.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';

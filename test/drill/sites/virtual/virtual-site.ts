@@ -10,7 +10,7 @@ import { SimBucket } from '../../../../src/sim/world/sim-bucket.js';
 import { SimDrive } from '../../../../src/sim/world/sim-drive.js';
 import { SimHost } from '../../../../src/sim/world/sim-host.js';
 import { ROOT } from '../../../harness/oracles.js';
-import { previousRelease } from '../../../harness/previous-release.js';
+import { releaseCheckout } from '../../../harness/release-checkout.js';
 import type { Address, Capability, Launch, Machine, Release, Site } from '../site.js';
 import { PortTable, Sockets, type Stack } from './port-table.js';
 import { loadPrograms, type ProgramName, type Programs } from './program-bundle.js';
@@ -41,7 +41,7 @@ async function loadReleases(checkout: string): Promise<Releases> {
     if (running instanceof VirtualProcess) return running;
     throw new Error('a program runs outside of its process');
   });
-  const previous = previousRelease();
+  const previous = releaseCheckout('0.4.0');
   return {
     current: await loadPrograms(checkout, substitutes),
     ...(previous !== undefined && { '0.4.0': await loadPrograms(previous, substitutes) }),

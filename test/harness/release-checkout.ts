@@ -1,4 +1,4 @@
-// A built checkout of release 0.4.0, made once from the git history and cached in interop/bin.
+// A built checkout of an earlier release, made once from the git history and cached in interop/bin.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
@@ -6,28 +6,34 @@ import { join } from 'node:path';
 import { buildAlone, ROOT } from './oracles.js';
 import { outputOf } from './program-output.js';
 
-const COMMIT = '1e2244e';
+const COMMITS = { '0.4.0': '1e2244e', '0.5.0': '14088df' };
+
+/** The release that the benchmarks compare this build with. */
+export function previousRelease(): string | undefined {
+  return releaseCheckout('0.5.0');
+}
 
 /** The path of the checkout. Undefined if git lacks the commit, as in a shallow clone. */
-export function previousRelease(): string | undefined {
-  const checkout = join(ROOT, 'interop', 'bin', `etcd-ts-${COMMIT}`);
+export function releaseCheckout(version: keyof typeof COMMITS): string | undefined {
+  const commit = COMMITS[version];
+  const checkout = join(ROOT, 'interop', 'bin', `etcd-ts-${commit}`);
   if (existsSync(checkout)) return checkout;
-  const lookup = spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${COMMIT}^{commit}`]);
+  const lookup = spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${commit}^{commit}`]);
   if (lookup.status !== 0) return undefined;
   buildAlone(() => {
-    if (!existsSync(checkout)) build(checkout);
+    if (!existsSync(checkout)) build(commit, checkout);
   });
   return checkout;
 }
 
 /** Builds under a temporary name, so that an interrupted build is never used. */
-function build(checkout: string): void {
+function build(commit: string, checkout: string): void {
   const staging = `${checkout}.new`;
   const archive = join(staging, 'source.tar');
   const modules = join(staging, 'node_modules');
   rmSync(staging, { recursive: true, force: true });
   mkdirSync(staging);
-  outputOf('git', ['-C', ROOT, 'archive', '--output', archive, COMMIT]);
+  outputOf('git', ['-C', ROOT, 'archive', '--output', archive, commit]);
   outputOf('tar', ['-xf', archive, '-C', staging]);
   symlinkSync(join(ROOT, 'node_modules'), modules);
   outputOf(process.execPath, [join(staging, 'tools', 'build.mjs'), '--quiet']);
