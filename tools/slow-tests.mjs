@@ -81,6 +81,7 @@ const SLOW_TESTS = new Set([
 const EXTENDED_TESTS = new Set([
   'test/big/big-things',
   'test/big/small-heap',
+  'test/clusters/walk',
   'test/drill/findings/real/hosts',
   'test/e2e/bad-input/request-costs',
   'test/e2e/programs/every-command',
@@ -88,6 +89,7 @@ const EXTENDED_TESTS = new Set([
   'test/interop/deployment/backup-s3',
   'test/interop/deployment/helm/helm-auth',
   'test/interop/deployment/helm/helm-cluster',
+  'test/interop/deployment/image',
   'test/interop/etcd/certificate-chains',
   'test/interop/etcd/commands/etcdctl-cluster',
   'test/interop/etcd/commands/options',
@@ -97,14 +99,18 @@ const EXTENDED_TESTS = new Set([
   'test/interop/kubernetes/older-fixtures',
   'test/interop/kubernetes/restore',
   'test/interop/package/package-sources',
+  'test/interop/package/package-types',
   'test/interop/package/runtimes',
   'test/interop/package/standalone',
   'test/proof/bit-rot',
+  'test/simulation/leases',
+  'test/simulation/migration-continuity',
   'test/simulation/repair',
   'test/simulation/seed-blocks',
   'test/sweep/crashes-odd',
   'test/sweep/faults-eio',
   'test/sweep/faults-space',
+  'test/sweep/without-dsync',
 ]);
 
 const nameOf = (file) => file.replaceAll('\\', '/').replace(/^dist\/|\.test\.js$/g, '');

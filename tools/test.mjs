@@ -156,7 +156,7 @@ const SLOW_SEEDS =
  * repeats the same inputs on every run. Other runs use the tests' defaults, which are larger.
  */
 const BUDGETED_SIZES = {
-  DIFFERENTIAL_RANDOM: '3000',
+  DIFFERENTIAL_RANDOM: '2000',
   FILES_OPERATIONS: '25000',
   FUZZ_INPUTS: '25000',
   GRAPHS: '400',
@@ -222,8 +222,8 @@ function slowSuites() {
 }
 
 const EXTENDED_PROGRAMS = new Set(['other Nodes', 'mutants']);
-/** The extended tests add 60 % to the time before them, and CI has 45 minutes. */
-const EXTENDED_START_SECONDS_MAX = 27 * 60;
+/** The extended tests add 75 % to the time before them, and CI has 45 minutes. */
+const EXTENDED_START_SECONDS_MAX = 25 * 60;
 
 /** The extended suites and files of these lanes, or all others. */
 function partOf({ computing, waiting }, extended) {
