@@ -22,15 +22,19 @@ const STAGES_OF_0_4_0 = {
 };
 /** Since 0.5.0 the plan also records that the removal is requested. */
 const STAGES = {
-  planned: STAGES_OF_0_4_0.planned,
+  planned: { method: ['repairing-boot', 'RepairingBoot', 'resume'], when: 'true' },
   emptied: { method: ['replacement-calls', 'ReplacementCalls', 'remove'], when: 'true' },
   requested: { method: ['donor-client', 'DonorClient', 'ask'], when: "args[0] === 'remove'" },
   removed: { method: ['replacement-calls', 'ReplacementCalls', 'addLearner'], when: 'true' },
 };
+const EARLIER_STAGES = {
+  '0.4.0': STAGES_OF_0_4_0,
+  '0.5.0': { ...STAGES, planned: STAGES_OF_0_4_0.planned },
+};
 
 export async function recordOperations(recording, version) {
   const repairs = {};
-  for (const [stage, kill] of Object.entries(version === '0.4.0' ? STAGES_OF_0_4_0 : STAGES))
+  for (const [stage, kill] of Object.entries(EARLIER_STAGES[version] ?? STAGES))
     repairs[stage] = await recordRepair(recording, stage, kill);
   return {
     checksums: await recordChecksums(recording),
@@ -133,6 +137,7 @@ function killScript(root, { method: [file, type, name], when }) {
   return `import fs from 'node:fs';
     const { prototype } = (await import('${url}')).${type};
     const original = prototype.${name};
+    if (!original) throw new Error('this release has no ${type}.${name}');
     prototype.${name} = function (...args) {
       if (${when}) process.kill(process.pid, 'SIGKILL');
       return original.apply(this, args);
