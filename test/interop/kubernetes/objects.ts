@@ -209,7 +209,8 @@ export function objectsOfEveryKind(ca: Authority, certificateRequest: string) {
           leaseName: 'b',
           binaryVersion: '1.34.0',
           strategy: 'a.test/a',
-          renewTime: WHOLE_SECOND,
+          // kube-apiserver deletes a candidate whose renewal is overdue.
+          renewTime: '2999-01-02T03:04:05.000000Z',
         },
       },
     }),
