@@ -51,6 +51,7 @@ test('only a shared term or an unused origin proves that one history continues a
     ['origin:10#0 2@5', 'origin:10#0', false],
     ['origin:9#1 2@5', 'origin:10#1', false],
     ['2@5', 'origin:10', false],
+    ['2@5', 'origin:10#1', false],
     ['origin:10 2@5', '', false],
   ])
     assert.equal(

@@ -51,3 +51,8 @@ test('a voter that doctor does not reach counts for the history that has a leade
   const unreached = { isUp: false, status: undefined };
   assert.equal(commandsOf('abc', { b: unreached })[0], 'member remove');
 });
+
+test('a history without a leader is continued with a forced start, also if it has a majority', () => {
+  const leaderless = { status: { hasLeader: false, committedIndex: 9, revision: 20 } };
+  assert.equal(commandsOf('abc', { a: leaderless, b: leaderless })[0], '--force-new-cluster');
+});
