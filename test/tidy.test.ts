@@ -1,4 +1,4 @@
-// The house rules hold for every file (see tools/tidy.ts for what they are), and the judge itself
+// The house rules hold for every file (see tools/tidy/tidy.ts for what they are), and the judge itself
 // notices a file that breaks them.
 
 import assert from 'node:assert/strict';
@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { BUGS } from '../tools/mutants/bugs.js';
 import { sourcesWith } from '../tools/mutants/mutated-copy.js';
-import { tidy } from '../tools/tidy.js';
+import { tidy } from '../tools/tidy/tidy.js';
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 

@@ -5,9 +5,9 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { reachableDeclarations } from './declarations.mjs';
-import { MANIFEST, ROOT } from './install.mjs';
-import { librariesIn, sbomText } from './sbom.mjs';
+import { reachableDeclarations } from './build/declarations.mjs';
+import { MANIFEST, ROOT } from './build/install.mjs';
+import { librariesIn, sbomText } from './build/sbom.mjs';
 
 const { version, license, type, engines, main, types, typesVersions, exports } = MANIFEST;
 const CLIENT = {

@@ -21,19 +21,19 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, relative } from 'node:path';
-import { buildConsole, consoleSources } from './build-console.mjs';
-import { installMissing, ROOT, SOURCE_FOLDERS } from './install.mjs';
+import { buildConsole, consoleSources } from './build/build-console.mjs';
+import { installMissing, ROOT, SOURCE_FOLDERS } from './build/install.mjs';
 
 const STAMP = join(ROOT, 'dist', '.built');
 const BUNDLES_STAMP = join(ROOT, 'dist', '.bundled');
 /** What decides about every file; the lockfile stands for esbuild itself. */
 const RECIPE = [
   'tools/build.mjs',
-  'tools/build-console.mjs',
-  'tools/web-buffer.mjs',
-  'tools/web-messages.mjs',
-  'tools/build-bundles.mjs',
-  'tools/sbom.mjs',
+  'tools/build/build-console.mjs',
+  'tools/build/web-buffer.mjs',
+  'tools/build/web-messages.mjs',
+  'tools/build/build-bundles.mjs',
+  'tools/build/sbom.mjs',
   'package.json',
   'package-lock.json',
   'tsconfig.json',
@@ -140,7 +140,7 @@ await build({ ...settings, entryPoints, outdir: join(ROOT, 'dist'), outbase: ROO
   },
 );
 if (whole || onlyBundles) {
-  const { buildBundles } = await import('./build-bundles.mjs');
+  const { buildBundles } = await import('./build/build-bundles.mjs');
   const hasChanges = isAnew(BUNDLES_STAMP) || isOlder(BUNDLES_STAMP, bundleInputs());
   await buildConsole(ROOT, build, isAnew(BUNDLES_STAMP));
   await buildBundles({ onlyMissing: !hasChanges });

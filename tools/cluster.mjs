@@ -6,8 +6,8 @@ import { spawn } from 'node:child_process';
 import { createWriteStream, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ROOT } from './install.mjs';
-import { makeReady } from './ready.mjs';
+import { ROOT } from './build/install.mjs';
+import { makeReady } from './build/ready.mjs';
 
 makeReady();
 const isPorts = (argument) => argument.startsWith('--ports=');

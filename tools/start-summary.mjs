@@ -2,7 +2,7 @@
 // followed by its warnings and errors.
 import { join, relative, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ROOT } from './install.mjs';
+import { ROOT } from './build/install.mjs';
 
 /** Warnings that every start and stop with default flags produces. */
 const ROUTINE_WARNINGS = [

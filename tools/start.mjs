@@ -2,8 +2,8 @@
 // flags. On a terminal, a summary replaces the informational log lines.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { ROOT } from './install.mjs';
-import { makeReady } from './ready.mjs';
+import { ROOT } from './build/install.mjs';
+import { makeReady } from './build/ready.mjs';
 import { printSummary, wantsSummary } from './start-summary.mjs';
 
 makeReady();

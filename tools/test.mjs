@@ -16,9 +16,9 @@
 import { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs';
 import { freemem } from 'node:os';
 import { join } from 'node:path';
-import { installMissing, SOURCE_FOLDERS } from './install.mjs';
-import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION } from './nodes.mjs';
-import { isExtended, isQuick, isSlow } from './slow-tests.mjs';
+import { installMissing, SOURCE_FOLDERS } from './build/install.mjs';
+import { binOf, HAS_PACKAGES, installNodes, RELEASE_VERSION } from './testing/nodes.mjs';
+import { isExtended, isQuick, isSlow } from './testing/slow-tests.mjs';
 import {
   featureSimulations,
   filesBehind,
@@ -30,7 +30,7 @@ import {
   testArguments,
   testFiles,
   unitTests,
-} from './suites.mjs';
+} from './testing/suites.mjs';
 import { exitWith, parseCommandLine, sourceOf } from './testing/command-line.mjs';
 import { runSelected, watchTests } from './testing/selected-tests.mjs';
 
@@ -200,7 +200,9 @@ function slowSuites() {
         ),
       ),
       onReleaseNode(tests('simulation tests, slow', testFiles('test/simulation').filter(isSlow))),
-      ...(flags['other-nodes'] ? [program('other Nodes', join('tools', 'other-nodes.mjs'))] : []),
+      ...(flags['other-nodes']
+        ? [program('other Nodes', join('tools', 'testing', 'other-nodes.mjs'))]
+        : []),
       onReleaseNode(program('mutants', '--single-threaded-gc', mutants, '--known', share)),
     ],
     waiting: [

@@ -2,7 +2,6 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { ROOT } from '../../test/harness/oracles.js';
 import { cellsOf, linesOf, publishedResults, type Samples } from './results.js';
 
@@ -63,5 +62,3 @@ function pageWith(path: string, figures: string): [path: string, text: string] {
   if (from < 0 || to < 0) throw new Error(`${path} needs the lines ${BEGIN} and ${END}`);
   return [path, `${page.slice(0, from)}${BEGIN}\n\n${figures}\n${page.slice(to)}`];
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) writeBenchmarkPages();

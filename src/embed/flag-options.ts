@@ -1,4 +1,4 @@
-// The options of a member that are flags of the server, too. Made by tools/embed-options.ts from
+// The options of a member that are flags of the server, too. Made by tools/generate/embed-options.ts from
 // the option table: change that.
 
 import type { FeatureGate } from '../config/feature-gates.js';

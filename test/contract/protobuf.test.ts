@@ -10,7 +10,7 @@ import { type DescField, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { reflect } from '@bufbuild/protobuf/reflect';
 import fc from 'fast-check';
 import type { FieldDescription, MessageDescription } from '../../src/wire/description.js';
-import { readSchema } from '../../tools/gen-proto.js';
+import { readSchema } from '../../tools/generate/gen-proto.js';
 import { oracleMessage, oracleRegistry } from './protobuf-oracle.js';
 import { MESSAGES, messageValues, type Values } from '../harness/inputs/protobuf-values.js';
 import { countFrom, SEED } from '../harness/run-settings.js';

@@ -70,7 +70,7 @@ function configuration(): object {
 }
 
 test('the programs of the manual compile as strict TypeScript', (t) => {
-  execFileSync(process.execPath, [join(ROOT, 'tools', 'package-types.mjs')]);
+  execFileSync(process.execPath, [join(ROOT, 'tools', 'build', 'package-types.mjs')]);
   const folder = temporaryFolder(t, 'types');
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
   const programs = [...pagesIn('.'), ...MANUAL]

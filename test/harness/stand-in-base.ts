@@ -59,13 +59,13 @@ export function npmVolumes(scratch: string): string[] {
   return [`--volume=${npmrc}:/root/.npmrc:ro`, `--volume=${cache}:/root/.npm`];
 }
 
-/** tools/nodes.mjs is not part of the build, so it runs in a process of its own. */
+/** tools/testing/nodes.mjs is not part of the build, so it runs in a process of its own. */
 function nodeBinary(major = ''): string {
-  const script = `const { VERSIONS, binOf, installNodes } = await import('./tools/nodes.mjs');
+  const script = `const { VERSIONS, binOf, installNodes } = await import('./tools/testing/nodes.mjs');
     await installNodes();
     console.log(binOf(VERSIONS.find((version) => version.startsWith('${major}.'))));`;
   const lines = output(process.execPath, '--input-type=module', '--eval', script).split('\n');
   const path = join(lines.at(-1) ?? '', 'node');
-  assert.ok(fs.existsSync(path), `tools/nodes.mjs does not install Node ${major}`);
+  assert.ok(fs.existsSync(path), `tools/testing/nodes.mjs does not install Node ${major}`);
   return path;
 }

@@ -10,7 +10,7 @@ import { ROOT as ETCDUTL } from '../../src/cli/etcdutl/commands.js';
 import { USAGE } from '../../src/cli/etcd/usage.js';
 import { GATES } from '../../src/config/feature-gates.js';
 import { OPTIONS } from '../../src/config/options.js';
-import { declaredMember } from '../declared-member.js';
+import { declaredMember } from './declared-member.js';
 import { type Difference, Differences } from './differences.js';
 import { type Item, type Kind, readInventory } from './inventory.js';
 

@@ -5,8 +5,8 @@
 // The server is FOLDER/bin/etcd. The ordinary build must be current.
 import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { buildBundle } from '../build-bundles.mjs';
-import { ROOT } from '../install.mjs';
+import { buildBundle } from '../build/build-bundles.mjs';
+import { ROOT } from '../build/install.mjs';
 
 const MARK = /\/\/ failpoint: (\w+)(?: if (.+?))?(?: defers (.+))?$/gm;
 const RUNTIME = join(ROOT, 'tools', 'failpoints', 'runtime.mjs');

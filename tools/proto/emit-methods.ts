@@ -8,7 +8,7 @@ import { camel, moduleName } from './names.js';
 import type { FieldSchema, MethodSchema, Schema, ServiceSchema } from './schema.js';
 
 const HEAD =
-  '// Made by tools/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.';
+  '// Made by tools/generate/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.';
 
 export function emitMethods({ services }: Schema): string {
   const imports = new Map<string, Set<string>>();

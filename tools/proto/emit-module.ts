@@ -41,7 +41,7 @@ function emitPackage(schema: Schema, packageName: string): string {
 function head(messages: readonly MessageSchema[]): string[] {
   const files = [...new Set(messages.map((message) => `proto/${message.file}`))];
   return [
-    `// Made by tools/gen-proto.ts from ${files.join(', ')}: change those and run \`npm run gen\`.`,
+    `// Made by tools/generate/gen-proto.ts from ${files.join(', ')}: change those and run \`npm run gen\`.`,
     '//',
     '// Per message M: newM, sizeM, encodeM, writeM, decodeM for everybody; mergeM and prependM for',
     '// the other generated modules; MDescription for code that walks over fields.',
@@ -85,7 +85,7 @@ function emitServices(schema: Schema): string {
       .filter((service) => (service.package === EXTENSION_PACKAGE) === areExtensions)
       .map((service) => `  ${service.name}Service,`);
   return [
-    '// Made by tools/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.',
+    '// Made by tools/generate/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.',
     '//',
     '// Every gRPC method: its path, its messages, which sides stream, and the paths that the JSON',
     '// gateway serves it under.',

@@ -6,7 +6,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { MANIFEST, ROOT } from '../install.mjs';
+import { MANIFEST, ROOT } from '../build/install.mjs';
 
 const { version } = MANIFEST;
 const TARGETS = { [version]: 'root', [`${version}-nonroot`]: 'nonroot' };

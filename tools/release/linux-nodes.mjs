@@ -1,7 +1,7 @@
 // The Node binaries that the executables embed on each Linux architecture of a release.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { binOf, installNodes } from '../nodes.mjs';
+import { binOf, installNodes } from '../testing/nodes.mjs';
 
 /** The names in image platforms and in Node, and `e_machine` in an ELF header. */
 const ARCHITECTURES = [

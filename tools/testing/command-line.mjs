@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ROOT, SOURCE_FOLDERS } from '../install.mjs';
+import { ROOT, SOURCE_FOLDERS } from '../build/install.mjs';
 
 /** Reports a usage error, with the names of the valid `choices`. */
 export function exitWith(message, choices = []) {

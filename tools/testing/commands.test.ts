@@ -34,7 +34,7 @@ test('a selection of nothing is a usage error', () => {
     ['tools/test.mjs src/nosuch.test.ts', /^2 src.nosuch.test.ts: no such file/],
     ['tools/test.mjs src/base src/wire/gen', /^2 src.wire.gen has no test file/],
     ['tools/test.mjs --nosuch', /^2 Unknown option.*Usage/s],
-    ['tools/coverage.mjs src/nosuch', /^2 src.nosuch: no such file/],
+    ['tools/testing/coverage.mjs src/nosuch', /^2 src.nosuch: no such file/],
     ['dist/tools/mutants/main.js --only nosuch', /^2 no mutant's name contains/],
     ['dist/tools/differential/main.js --ours= --theirs= --only nosuch', /^2 no table has/],
   ])

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { SIMULATIONS } from '../../dist/src/sim/catalog.js';
-import { ROOT, runSuite, testArguments, testFiles } from '../suites.mjs';
+import { ROOT, runSuite, testArguments, testFiles } from './suites.mjs';
 import { exitWith, parseCommandLine, sourceOf } from './command-line.mjs';
 
 const USAGE = `Usage: npm run search -- [--minutes N] [--only WORDS]

@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { ROOT, SOURCE_FOLDERS } from '../install.mjs';
-import { suiteEnvironment, testArguments } from '../suites.mjs';
+import { ROOT, SOURCE_FOLDERS } from '../build/install.mjs';
+import { suiteEnvironment, testArguments } from './suites.mjs';
 import { testsAt } from './command-line.mjs';
 import { changesIn } from './watch.mjs';
 

@@ -1,6 +1,6 @@
 // Converts between protobuf messages and the JSON of the gateway, for the methods of `CoreScope`.
 //
-// Encoded messages must stay opaque: tools/web-messages.mjs replaces the codecs in the bundle.
+// Encoded messages must stay opaque: tools/build/web-messages.mjs replaces the codecs in the bundle.
 
 import { fromLatin1, latin1 } from '../../base/bytes.js';
 import type { FieldDescription, MessageDescription } from '../../wire/description.js';

@@ -14,7 +14,7 @@ import { watchMethods } from '../../wire/gen/methods.js';
 import type { UnaryMethod } from '../../wire/method.js';
 
 export class ConsoleClient extends Client {
-  /** tools/build-console.mjs leaves the code of these out of the bundle. */
+  /** tools/build/build-console.mjs leaves the code of these out of the bundle. */
   declare readonly watch: never;
   declare readonly cache: never;
   declare readonly grantLease: never;

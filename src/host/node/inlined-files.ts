@@ -1,4 +1,4 @@
-// Files that the build inlines into the server's bundles (tools/build-bundles.mjs). A standalone
+// Files that the build inlines into the server's bundles (tools/build/build-bundles.mjs). A standalone
 // executable, or an application that bundles the embedded server, has no files next to its code.
 
 declare const INLINED_CONSOLE: Readonly<Record<string, string>> | undefined;

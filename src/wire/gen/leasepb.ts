@@ -1,4 +1,4 @@
-// Made by tools/gen-proto.ts from proto/leasepb.proto: change those and run `npm run gen`.
+// Made by tools/generate/gen-proto.ts from proto/leasepb.proto: change those and run `npm run gen`.
 //
 // Per message M: newM, sizeM, encodeM, writeM, decodeM for everybody; mergeM and prependM for
 // the other generated modules; MDescription for code that walks over fields.

@@ -1,4 +1,4 @@
-// Made by tools/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.
+// Made by tools/generate/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.
 
 import type * as etcdserverpb from './etcdserverpb.js';
 import type * as etcdts from './etcdts.js';

@@ -1,4 +1,4 @@
-// Made by tools/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.
+// Made by tools/generate/gen-proto.ts from proto/*.proto: change those and run `npm run gen`.
 //
 // Every gRPC method: its path, its messages, which sides stream, and the paths that the JSON
 // gateway serves it under.

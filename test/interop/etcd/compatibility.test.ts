@@ -11,7 +11,7 @@ import { test } from 'node:test';
 import { OPTIONS } from '../../../src/config/options.js';
 import { INVENTORY_PATH, inventoryText } from '../../../tools/compatibility/inventory.js';
 import { judgeAll } from '../../../tools/compatibility/states.js';
-import { declaredMember } from '../../../tools/declared-member.js';
+import { declaredMember } from '../../../tools/compatibility/declared-member.js';
 import { tell } from '../../doubles/told-server.js';
 import { askEtcd, questionsOf } from './asked-etcd.js';
 import {

@@ -11,7 +11,7 @@ import { ROOT } from '../../harness/oracles.js';
 test('--other-node must be the same Node for arm64', { skip: skipWithoutImages() }, (t) => {
   const folder = temporaryFolder(t, 'release');
   const release = (...flags: readonly string[]): string =>
-    run(process.execPath, ['tools/build-release.mjs', ...flags, folder], ROOT);
+    run(process.execPath, ['tools/release/build-release.mjs', ...flags, folder], ROOT);
   const other = `--other-node=${process.execPath}`;
   assert.throws(() => release(other), /--other-node needs --all-platforms/);
   assert.throws(() => release(other, '--all-platforms'), /is not Node 24\.\S+ for linux-arm64/);

@@ -21,7 +21,7 @@ function createArm64Base(buildah: Buildah, name: string): void {
   const rootfs = buildah('mount', container);
   const packages = '--include=base-files,coreutils,dash,libstdc++6,util-linux';
   outputOf('mmdebstrap', ['--variant=extract', '--arch=arm64', packages, 'bookworm', rootfs]);
-  const script = `const { RELEASE_VERSION, binOf, installNodes } = await import('./tools/nodes.mjs');
+  const script = `const { RELEASE_VERSION, binOf, installNodes } = await import('./tools/testing/nodes.mjs');
     await installNodes([RELEASE_VERSION], 'linux-arm64');
     console.log(binOf(RELEASE_VERSION, 'linux-arm64'));`;
   const printed = outputOf(process.execPath, ['--input-type=module', '-e', script], { cwd: ROOT });

@@ -1,4 +1,4 @@
-// The text of hash-wasm's bcrypt build. A bundle has it inlined instead (tools/build-bundles.mjs).
+// The text of hash-wasm's bcrypt build. A bundle has it inlined instead (tools/build/build-bundles.mjs).
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,0 +1,247 @@
+// Bundles each program and library into one file under dist/bin/, so that it starts without loading
+// hundreds of modules. Each library is compiled into one bundle, which the others load. Only the
+// `dependencies` of package.json stay external.
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { builtinModules } from 'node:module';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { MANIFEST, ROOT } from './install.mjs';
+import { dependencies, librariesIn, licenseTexts, recordLibraries, sbomText } from './sbom.mjs';
+import { WEB_MESSAGES } from './web-messages.mjs';
+
+const OUTPUT = join(ROOT, 'dist', 'bin');
+
+/**
+ * Bundle name to entry point. Programs are CommonJS, which can start from a code cache.
+ * Libraries are CommonJS so that `import` and `require` share one instance of each class.
+ */
+const BUNDLES = {
+  'etcd.cjs': 'src/cli/etcd/etcd.ts',
+  'etcd-proxy.mjs': 'src/cli/proxy/etcd-proxy.ts',
+  'etcdctl.cjs': 'src/cli/etcdctl/etcdctl.ts',
+  'etcdutl.cjs': 'src/cli/etcdutl/etcdutl.ts',
+  'snapshot-commands.cjs': 'src/cli/etcdutl/snapshot-commands.ts',
+  'client.cjs': 'src/client/client.ts',
+  'web.cjs': 'src/client/web/web.ts',
+  'web.mjs': 'src/client/web/web.ts',
+  'embed.cjs': 'src/embed/etcd.ts',
+  'inlined-files.cjs': 'src/host/node/inlined-files.ts',
+  'yaml.cjs': 'node_modules/yaml/dist/index.js',
+  'record-yaml.cjs': 'src/format/record-yaml.ts',
+  's3-driver.cjs': 'src/host/node/backup/s3-driver.ts',
+  'raft.cjs': 'src/raft/raft.ts',
+};
+
+/** The bundles that bin/code-cache.js starts. */
+const CACHED = ['etcd.cjs', 'etcdctl.cjs', 'etcdutl.cjs'];
+/** These consist of third-party code and embedded files. */
+const UNMAPPED = ['inlined-files.cjs', 'yaml.cjs'];
+const NOTICES = { sbom: 'sbom.cdx.json', licenses: 'LICENSES.txt' };
+
+export const BUNDLE_SETTINGS = {
+  absWorkingDir: ROOT,
+  platform: 'node',
+  target: 'node20',
+  bundle: true,
+  legalComments: 'none',
+  logLevel: 'error',
+};
+
+/** Loads the modules that match `filter` from another bundle instead of including them. */
+function separateBundle(filter, path) {
+  return {
+    name: 'separate-bundle',
+    setup: ({ onResolve }) => onResolve({ filter }, () => ({ path, external: true })),
+  };
+}
+
+/** An application may bundle a library into an ES module, where `require` does not exist. */
+const BUILTINS_WITHOUT_REQUIRE = {
+  name: 'builtins-without-require',
+  setup({ onResolve, onLoad }) {
+    const filter = new RegExp(`^node:|^(${builtinModules.join('|')})$`);
+    onResolve({ filter }, ({ path, namespace }) =>
+      namespace === 'builtin'
+        ? { path, external: true }
+        : { path, namespace: 'builtin', sideEffects: false },
+    );
+    onLoad({ filter: /^/, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule?.('${path}') ?? require('${path}');`,
+    }));
+  },
+};
+
+/**
+ * The proxy agents import this optional package only for Negotiate authentication, which the S3 driver
+ * does not turn on. An application's bundler would warn that it is missing.
+ */
+const WITHOUT_KERBEROS = {
+  name: 'without-kerberos',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^kerberos$/ }, ({ path }) => ({ path, namespace: 'absent' }));
+    onLoad({ filter: /^/, namespace: 'absent' }, () => ({
+      contents: "throw new Error('kerberos is not bundled');",
+    }));
+  },
+};
+
+const TEXT_CODECS = 'tools/build/text-codecs.mjs';
+const INLINED_FILES = separateBundle(/\/inlined-files\.js$/, './inlined-files.cjs');
+const YAML = separateBundle(/^yaml$/, './yaml.cjs');
+const RECORD_YAML = separateBundle(/\/record-yaml\.js$/, './record-yaml.cjs');
+
+/** The libraries in all bundles, including the two that inlined-files.cjs holds as text. */
+export function bundledLibraries() {
+  return librariesIn([...Object.keys(BUNDLES), 'console', 'password-worker']);
+}
+
+/** Inlines the file that bcrypt-library.ts reads from node_modules. */
+const BCRYPT_LIBRARY = {
+  name: 'bcrypt-library',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /bcrypt-library\.ts$/ }, () => ({
+      contents: "export { default as BCRYPT_LIBRARY } from 'hash-wasm/dist/bcrypt.umd.min.js';",
+    })),
+};
+
+/** A string literal with the password worker and its libraries as one script. */
+async function passwordWorkerLiteral() {
+  const { outputFiles, metafile } = await build({
+    ...BUNDLE_SETTINGS,
+    entryPoints: ['src/host/node/password-worker.ts'],
+    plugins: [BCRYPT_LIBRARY],
+    loader: { '.umd.min.js': 'text' },
+    minify: true,
+    metafile: true,
+    write: false,
+  });
+  recordLibraries('password-worker', metafile);
+  // The license stays with the code when an application bundles the embedded server.
+  const licenses = licenseTexts(librariesIn(['password-worker']));
+  return JSON.stringify(`/*\n${licenses}*/${outputFiles[0].text}`);
+}
+
+function consoleLiteral() {
+  const folder = join(OUTPUT, 'console');
+  const files = readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]);
+  return JSON.stringify(Object.fromEntries(files));
+}
+
+/** After an application's bundler has moved the code, it has no URL. */
+const EMBED_BANNER = `'use strict';
+const isInPackage = typeof __filename === 'string' && /dist.bin.embed\\.cjs$/.test(__filename);
+const moduleUrl = isInPackage ? require('node:url').pathToFileURL(__filename).href : undefined;`;
+
+async function settingsOf(name) {
+  switch (name) {
+    case 'etcd.cjs':
+      return {
+        banner: {
+          js: `'use strict';const moduleUrl = require('node:url').pathToFileURL(__filename).href;`,
+        },
+        define: { 'import.meta.url': 'moduleUrl' },
+        plugins: [YAML, INLINED_FILES],
+      };
+    case 'etcdutl.cjs':
+    case 'snapshot-commands.cjs':
+      return { plugins: [INLINED_FILES, RECORD_YAML] };
+    case 'etcdctl.cjs':
+      return {
+        // V8 loads the code cache faster with short names. A crash prints its line, so lines are short.
+        minify: true,
+        lineLimit: 200,
+        alias: { 'node:perf_hooks': './tools/build/uptime-clock.mjs' },
+        plugins: [
+          separateBundle(/\/snapshot-commands\.js$/, './snapshot-commands.cjs'),
+          RECORD_YAML,
+        ],
+      };
+    case 'embed.cjs':
+      return {
+        banner: { js: EMBED_BANNER },
+        define: { 'import.meta.url': 'moduleUrl' },
+        // A second copy of the client would have its own EtcdError class.
+        plugins: [
+          separateBundle(/\/client\/client\.js$/, './client.cjs'),
+          INLINED_FILES,
+          BUILTINS_WITHOUT_REQUIRE,
+        ],
+      };
+    case 'inlined-files.cjs':
+      return {
+        define: {
+          INLINED_CONSOLE: consoleLiteral(),
+          INLINED_PASSWORD_WORKER: await passwordWorkerLiteral(),
+        },
+      };
+    case 'web.cjs':
+    case 'web.mjs':
+      return {
+        platform: 'neutral',
+        target: 'es2022',
+        minify: true,
+        inject: ['tools/build/web-buffer.mjs', TEXT_CODECS],
+        plugins: [WEB_MESSAGES],
+      };
+    case 's3-driver.cjs':
+      // Only the SDK's ES modules can be tree-shaken.
+      return {
+        mainFields: ['module', 'main'],
+        minify: true,
+        keepNames: true,
+        plugins: [BUILTINS_WITHOUT_REQUIRE, WITHOUT_KERBEROS],
+      };
+    case 'client.cjs':
+      return { inject: [TEXT_CODECS], plugins: [BUILTINS_WITHOUT_REQUIRE] };
+    case 'raft.cjs':
+      return { plugins: [BUILTINS_WITHOUT_REQUIRE] };
+    default:
+      return {};
+  }
+}
+
+/** esbuild escapes other characters in strings, but not in comments and regular expressions. */
+function escapeToAscii(path) {
+  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/[\u0080-\uffff]/g, escaped));
+}
+
+/** A test build passes its own folder and plugins. */
+export async function buildBundle(name, { folder = OUTPUT, testPlugins = [] } = {}) {
+  const outfile = join(folder, name);
+  const { plugins = [], ...settings } = await settingsOf(name);
+  const { metafile } = await build({
+    ...BUNDLE_SETTINGS,
+    entryPoints: [BUNDLES[name]],
+    outfile,
+    format: name.endsWith('.cjs') ? 'cjs' : 'esm',
+    external: Object.keys(MANIFEST.dependencies),
+    metafile: true,
+    // build.mjs adds the link to the map.
+    sourcemap: UNMAPPED.includes(name) ? false : 'external',
+    sourcesContent: false,
+    // Cached code cannot use import().
+    supported: { 'dynamic-import': !CACHED.includes(name) },
+    ...settings,
+    plugins: [...testPlugins, ...plugins, separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs')],
+  });
+  if (folder === OUTPUT) recordLibraries(name, metafile);
+  if (CACHED.includes(name)) escapeToAscii(outfile);
+}
+
+/** The console must be built first. */
+export async function buildBundles({ onlyMissing }) {
+  const names = Object.keys(BUNDLES);
+  const due = names.filter((name) => !onlyMissing || !existsSync(join(OUTPUT, name)));
+  if (due.length === 0) return;
+  await Promise.all(due.map((name) => buildBundle(name)));
+  const libraries = bundledLibraries();
+  writeFileSync(join(OUTPUT, NOTICES.sbom), sbomText(MANIFEST, [...libraries, ...dependencies()]));
+  writeFileSync(join(OUTPUT, NOTICES.licenses), licenseTexts(libraries));
+  // The package ships this folder, so it must not keep files of earlier builds.
+  const current = [...names, ...Object.values(NOTICES), 'console'];
+  for (const name of readdirSync(OUTPUT)) {
+    if (!current.includes(name.replace(/\.map$/, '')))
+      rmSync(join(OUTPUT, name), { recursive: true });
+  }
+}
