@@ -4,7 +4,6 @@ import type { AnyRow } from '../../src/cli/command/command-row.js';
 import type { FlagRow } from '../../src/cli/command/flag-row.js';
 import { ROOT as ETCDCTL } from '../../src/cli/etcdctl/commands/commands.js';
 import { ROOT as ETCDUTL } from '../../src/cli/etcdutl/commands.js';
-import { ROOT } from '../differential/root.js';
 
 const ADDED = ' *(etcd-ts only)*';
 
