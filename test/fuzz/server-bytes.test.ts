@@ -39,7 +39,7 @@ import {
 } from '../harness/protocols/raw-http2.js';
 import { countFrom, SEED } from '../harness/run-settings.js';
 
-const ROUNDS = countFrom('SERVER_BYTES_ROUNDS', 3_000);
+const ROUNDS = countFrom('SERVER_BYTES_ROUNDS', 1000, { deep: 3_000 });
 const LANES = 8;
 const CHECK_EVERY = 100;
 /** A connection that says nothing for so long has been answered, or waits for more. */

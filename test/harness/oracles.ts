@@ -4,7 +4,7 @@
 // Builds are cached under interop/bin and keyed by a hash of go.mod, go.sum and the sources, so a
 // second test file finds them ready. Test files run in parallel processes: a lock directory makes
 // one of them build while the others wait. Where Go is missing a test is skipped;
-// with CI=true it fails.
+// under .ci/run it fails.
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -6,10 +6,14 @@ const SEED_MAX = 1_000_000_000;
 /** Every randomized test derives its inputs from this seed. */
 export const SEED = parseCount('SEED', process.env.SEED ?? '1', SEED_MAX);
 
-/** The number of inputs or rounds that the environment variable `name` sets. */
-export function countFrom(name: string, standard: number): number {
+/**
+ * The number of inputs or rounds that the environment variable `name` sets. The deep tier repeats
+ * each test file that passes `deep`, with that number.
+ */
+export function countFrom(name: string, standard: number, { deep = standard } = {}): number {
   const text = process.env[name];
-  return text === undefined ? standard : parseCount(name, text);
+  if (text !== undefined) return parseCount(name, text);
+  return process.env.TEST_TIER === 'deep' ? deep : standard;
 }
 
 /** Rejects zero and typos, with which a loop would run nothing and pass. */

@@ -46,7 +46,7 @@ function cgroup2Mount(): string | undefined {
 export function skipWithoutSystemd(): false | string {
   if (existsSync(SYSTEMD) && process.getuid?.() === 0 && cgroup2Mount()) return false;
   const reason = 'this test needs systemd, root and a writable cgroup2 file system';
-  assert.notEqual(process.env.CI, 'true', reason);
+  assert.notEqual(process.env.TEST_STRICT, 'true', reason);
   return reason;
 }
 

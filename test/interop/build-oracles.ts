@@ -10,18 +10,24 @@ import { spawnSync } from 'node:child_process';
 
 const BENCHMARKS_ONLY = ['cable', 'steady'];
 
+const isEcosystem = process.argv.includes('--ecosystem');
+const has = (folder: string, file: string): boolean =>
+  existsSync(join(ROOT, 'interop', folder, file));
+
 findOracles();
-const folders = readdirSync(join(ROOT, 'interop')).filter(
-  (folder) =>
-    !BENCHMARKS_ONLY.includes(folder) && existsSync(join(ROOT, 'interop', folder, 'main.go')),
-);
+// The modules of their own are old releases of Go etcd and other projects' test suites.
+const folders = readdirSync(join(ROOT, 'interop'))
+  .filter((folder) => !BENCHMARKS_ONLY.includes(folder) && has(folder, 'main.go'))
+  .filter((folder) => isEcosystem || !has(folder, 'go.mod'));
 for (const folder of folders) findInteropProgram(folder);
-findTestProgram('e2e');
 // Go compiles pprof on first use, which takes longer than the manual's example may.
 spawnSync('go', ['tool', '-n', 'pprof']);
 findPythonPackages('etcd3-python');
-findPythonPackages('scramp');
 findPythonPackages('etcd3gw');
-findPythonPackages('patroni');
-findPythonPackages('patroni-4.1.0');
-console.log(`built: etcd, etcdctl, etcdutl, bbolt, tests of etcd, ${folders.join(', ')}`);
+if (isEcosystem) {
+  findTestProgram('e2e');
+  findPythonPackages('scramp');
+  findPythonPackages('patroni');
+  findPythonPackages('patroni-4.1.0');
+}
+console.log(`built: etcd, etcdctl, etcdutl, bbolt, ${folders.join(', ')}`);

@@ -116,7 +116,7 @@ D19:
   ours: '*'
   reason: See D18. Go etcd writes the key again only for a new value.
 
-# etcdctl: test/interop/etcd/commands/our-etcdctl.test.ts
+# etcdctl: test/interop/etcd/commands/our-etcdctl.ecosystem.test.ts
 C1:
   request: '`completion SHELL`, `__complete`'
   theirs: scripts of 200 to 1,900 lines
@@ -220,7 +220,7 @@ U6:
   ours: lists, verifies and restores a continuous backup
   reason: It is an extension, unrelated to the `backup` command of 3.5
 
-# JSON gateway: test/interop/clients/gateway.test.ts
+# JSON gateway: test/interop/clients/gateway.slow.test.ts
 G1:
   request: a transaction nested 3,000 levels deep
   theirs: '`etcdserver: too many operations in txn request`'
@@ -254,7 +254,7 @@ H1:
   ours: redirects to `/%76ersion`
   reason: The path is already percent-encoded
 
-# Server options: test/interop/etcd/commands/options.test.ts
+# Server options: test/interop/etcd/commands/options.ecosystem.test.ts
 O1:
   request: an option marked unsupported in OPTIONS.md
   theirs: supported

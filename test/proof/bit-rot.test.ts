@@ -26,7 +26,7 @@ import { mapDatabase } from './database-map.js';
 import { makeRotFiles, type RotFile, RotWorld, type Verdict } from './rot-world.js';
 import { countFrom, SEED } from '../harness/run-settings.js';
 
-const FLIPS = countFrom('ROT_FLIPS', 100_000);
+const FLIPS = countFrom('ROT_FLIPS', 10_000, { deep: 100_000 });
 /** Starts of the built server. */
 const SAMPLES = 30;
 /** Of all flips; a database takes longest to judge. */

@@ -21,7 +21,7 @@ import { type Acknowledged, PutLoad, valueOf } from './put-load.js';
 import { newMember } from '../harness/built-server.js';
 import { countFrom, SEED } from '../harness/run-settings.js';
 
-const KILLS = countFrom('KILL_COUNT', 100);
+const KILLS = countFrom('KILL_COUNT', 30, { deep: 100 });
 const MEMBERS = 3;
 /** Acknowledged before a kill under load. */
 const PUTS_MIN = 10;

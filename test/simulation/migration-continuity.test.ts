@@ -6,12 +6,10 @@ import { test } from 'node:test';
 import { crc32c } from '../../src/base/crc32c.js';
 import { del, put } from '../../src/client/client.js';
 import { type MigrateFlags, MigrationCluster } from '../../src/sim/migration-cluster.js';
-import { simulateMigration } from '../../src/sim/suites/migration-simulation.js';
 import type { MirrorOptions } from '../../src/transfer/mirror.js';
 import { Mirror } from '../../src/transfer/mirror.js';
 import { Refusal } from '../../src/transfer/refusal.js';
 import type { Remote } from '../../src/transfer/remote.js';
-import { SEED } from '../harness/run-settings.js';
 
 const STATE_KEY = '__etcd-ts/migrate/a%2F:b%2F';
 
@@ -526,11 +524,4 @@ scenario('make-mirror stops at a source that was restored before it follows', as
   const revision = await mirror.copyAll();
   await stage.cluster.restore('source', snapshot);
   await assert.rejects(mirror.follow(revision), /the source was restored/);
-});
-
-test('the migration simulation passes and is repeatable', async () => {
-  const results = [];
-  for (const i of [0, 1, 2, 3, 0]) results.push(await simulateMigration({ seed: SEED + i }));
-  for (const { failure, seed } of results) assert.equal(failure, undefined, `seed ${seed}`);
-  assert.equal(results[0].traceHash, results[4].traceHash);
 });

@@ -8,11 +8,7 @@ import { ClientCluster, ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
 import { damageDatabase } from '../../src/sim/faults/database-damage.js';
 import { contentOf, filesOf } from '../../src/sim/faults/file-damage.js';
 import { DATA_DIR } from '../../src/sim/profile.js';
-import {
-  fingerprintOf,
-  simulateDamage,
-  superviseRepairs,
-} from '../../src/sim/suites/damage-simulation.js';
+import { fingerprintOf, superviseRepairs } from '../../src/sim/suites/damage-simulation.js';
 
 const MEMBER = `${DATA_DIR}/member`;
 
@@ -87,12 +83,6 @@ function run(options, script, voters = 3) {
 }
 
 const scenario = (name, ...rest) => test(name, () => run(...rest));
-
-test('random damage is contained and repaired', async () => {
-  const first = 1000 * Number(process.env.SEED ?? 1);
-  for (let seed = first; seed < first + 12; seed++)
-    assert.equal((await simulateDamage({ seed })).failure, undefined, `seed ${seed}`);
-});
 
 const strict = { scrubIntervalMs: 500, strictReconfigCheck: true };
 scenario(

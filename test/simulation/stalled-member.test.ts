@@ -5,10 +5,8 @@ import { test } from 'node:test';
 import { fromUtf8, utf8 } from '../../src/base/bytes.js';
 import { HttpClient } from '../../src/rpc/http/http-client.js';
 import { ClientCluster } from '../../src/sim/client-cluster.js';
-import { simulateStall } from '../../src/sim/suites/stall-simulation.js';
 import { RoundRobinClient } from '../../src/sim/workloads/round-robin-client.js';
 import { kvMethods } from '../../src/wire/gen/methods.js';
-import { SEED } from '../harness/run-settings.js';
 import { scenario, times } from './client-scenario.js';
 
 const clientOf = (cluster, { endpoint }) =>
@@ -39,11 +37,6 @@ function http(cluster, target, method = 'GET') {
     ),
   );
 }
-
-test('round-robin clients get past one stalled member, and never leave a slow cluster', async () => {
-  for (let seed = SEED; seed < SEED + 8; seed++)
-    assert.equal((await simulateStall({ seed })).failure, undefined, `seed ${seed}`);
-});
 
 /** Like `scenario`, with these options on all members. */
 function scenarioWith(name, memberOptions, script) {

@@ -1,7 +1,7 @@
 // Importing this module switches every simulated disk of the process to the write path of macOS and
 // Windows. The full sweeps can run that way:
 //
-//   node --import ./dist/test/sweep/without-dsync.js dist/test/sweep/crashes-even.test.js
+//   node --import ./dist/test/sweep/without-dsync.js dist/test/sweep/crashes.test.js
 
 import { SyncAfterWrite } from '../../src/host/sync-after-write.js';
 import { SimDisk } from '../../src/sim/world/sim-disk.js';

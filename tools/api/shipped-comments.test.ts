@@ -1,4 +1,4 @@
-// Which comments of a declaration file are shipped. api-page.test.ts checks the package's own files.
+// Which comments of a declaration file are shipped. api-page.slow.test.ts checks the package's own files.
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';

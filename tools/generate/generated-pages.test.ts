@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { ROOT } from '../../test/harness/oracles.js';
 import { generatedPages } from './generated-pages.js';
 
-// api-page.test.ts checks API.md, which is slow to generate.
+// api-page.slow.test.ts checks API.md, which is slow to generate.
 for (const [path, text] of Object.entries(generatedPages())) {
   test(`${path} is what \`npm run gen\` would write`, () => {
     assert.equal(readFileSync(join(ROOT, path), 'utf8'), text);

@@ -7,8 +7,7 @@
 //
 // --known starts at the seed that found a mutant last, which only saves time: any change to the order of
 // events gives every seed another run, so the search goes far enough to succeed from any start. --record
-// updates those seeds. --one-in N searches for every Nth mutant, and checks that the others still apply.
-// SEED chooses that sample, and the default start seeds.
+// updates those seeds. SEED chooses the default start seeds.
 //
 // Prints a table; exit 1 if a bug is not found. Runs on all cores, one thread each.
 
@@ -108,7 +107,6 @@ function settings(): Settings {
       only: { type: 'string', default: '' },
       from: { type: 'string', default: STARTS },
       seeds: { type: 'string', default: String(SEEDS_MAX) },
-      'one-in': { type: 'string', default: '1' },
       record: { type: 'boolean', default: false },
       known: { type: 'boolean', default: false },
     },
@@ -122,10 +120,9 @@ function settings(): Settings {
     console.error(`no mutant's name contains "${values.only}"; see tools/mutants/*bugs.ts`);
     process.exit(2);
   }
-  const oneIn = Math.min(chosen.length, parseCount('--one-in', values['one-in']));
   if (isMainThread) for (const bug of chosen) sourcesWith(bug);
   return {
-    bugs: chosen.filter((_, at) => at % oneIn === (SEED - 1) % oneIn),
+    bugs: chosen,
     isRecording: values.record,
     searchesFor,
   };

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ROOT, SOURCE_FOLDERS } from '../build/install.mjs';
+import { TIERS } from './tiers.mjs';
 
 /** Reports a usage error, with the names of the valid `choices`. */
 export function exitWith(message, choices = []) {
@@ -42,13 +43,19 @@ export function sourcePath(path) {
   return source;
 }
 
+function testsBeside(source) {
+  if (source.endsWith('.test.ts')) return [source];
+  const stem = source.replace(/\.(tsx?|mjs)$/, '');
+  return [`${stem}.test.ts`, ...TIERS.map((tier) => `${stem}.${tier}.test.ts`)];
+}
+
 /** The built tests of each test file, folder, or source file with a test beside it. */
 export function testsAt(paths) {
   const tests = paths.flatMap((path) => {
     const source = sourcePath(path);
     const files = statSync(join(ROOT, source)).isDirectory()
       ? readdirSync(join(ROOT, source), { recursive: true }).map((name) => join(source, name))
-      : [source.replace(/(\.test)?\.(tsx?|mjs)$/, '.test.ts')];
+      : testsBeside(source);
     const found = files.filter((file) => file.endsWith('.test.ts') && existsSync(join(ROOT, file)));
     return found.length > 0 ? found : exitWith(`${path} has no test file (*.test.ts)`);
   });

@@ -5,15 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { binOf, installNodes, VERSIONS } from './nodes.mjs';
-import { isQuick } from './slow-tests.mjs';
-import {
-  ROOT,
-  scenarioTests,
-  slowUnitTests,
-  testArguments,
-  testFiles,
-  unitTests,
-} from './suites.mjs';
+import { ROOT, testArguments, testFiles } from './suites.mjs';
+import { tierOf } from './tiers.mjs';
 import { parseCommandLine, sourcePath, testsAt } from './command-line.mjs';
 
 const USAGE = `Usage: npm run coverage -- [FOLDER...] [--tests PATH]...
@@ -43,11 +36,8 @@ const flags = [
 const files = values.tests
   ? testsAt(values.tests)
   : [
-      ...unitTests(),
-      ...scenarioTests(),
-      ...slowUnitTests(),
-      ...testFiles('test/contract', 'test/simulation'),
-      ...testFiles('test/e2e').filter(isQuick),
+      ...testFiles('src', 'tools', 'test/contract', 'test/scenarios', 'test/simulation'),
+      ...testFiles('test/e2e').filter((file) => tierOf(file) === 'quick'),
     ];
 const bin = binOf(VERSIONS.at(-1));
 const { status } = spawnSync(join(bin, 'node'), [...flags, ...testArguments(files)], {

@@ -19,8 +19,6 @@ const BLOCK_SECONDS_MAX = 60;
 const TIMEOUT_MS = 20 * 60_000;
 /** Keeps each fuzzer within a block. An input depends only on the seed and its position. */
 const { FUZZ_INPUTS = '50000' } = process.env;
-/** Their random parts only call simulations of the catalog. */
-const COVERED_TESTS = /seed-blocks|migration-continuity/;
 
 function ofCatalog(flags) {
   const runner = join('dist', 'src', 'sim', 'runner.js');
@@ -51,8 +49,8 @@ function ofTestFile(file) {
 }
 
 function allSimulations() {
-  const seededTests = testFiles('test/simulation', 'test/scenarios', 'test/fuzz').filter(
-    (file) => !COVERED_TESTS.test(file) && /\bSEED\b/.test(readFileSync(join(ROOT, file), 'utf8')),
+  const seededTests = testFiles('test/simulation', 'test/scenarios', 'test/fuzz').filter((file) =>
+    /\bSEED\b/.test(readFileSync(join(ROOT, file), 'utf8')),
   );
   return [...Object.keys(SIMULATIONS).map(ofCatalog), DRILL, ...seededTests.map(ofTestFile)];
 }

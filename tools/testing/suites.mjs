@@ -4,10 +4,10 @@
 // Plain JavaScript because it must run before anything is built.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { getPriority, setPriority } from 'node:os';
+import { dirname, join, relative, sep } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { isQuick, isSlow } from './slow-tests.mjs';
 import { watchSuite } from './watchdog.mjs';
 
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -18,7 +18,7 @@ export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
  */
 const HEAP = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--single-threaded-gc'];
 
-/** The built test files below these folders of the sources. */
+/** The built test files below these folders of the sources, with forward slashes. */
 export function testFiles(...folders) {
   return folders
     .map((folder) => join(ROOT, 'dist', folder))
@@ -26,59 +26,29 @@ export function testFiles(...folders) {
     .flatMap((folder) =>
       readdirSync(folder, { recursive: true })
         .filter((name) => name.endsWith('.test.js'))
-        .map((name) => relative(ROOT, join(folder, name))),
+        .map((name) => relative(ROOT, join(folder, name)).replaceAll(sep, '/')),
     )
     .sort();
 }
 
-const combined = new Map();
-
-/** The test files that `path` runs: itself, unless `together` has written it. */
-export const filesBehind = (path) => combined.get(path) ?? [path];
-
-/**
- * One file that stands for the quick tests below `folder`, which share a process then: to start one takes
- * longer than most of them.
- */
-function together(folder) {
-  const path = join('dist', 'together', `${folder.replaceAll('/', '-')}.js`);
-  const files = testFiles(folder).filter(isQuick);
-  const imports = files.map((file) => `import '../../${file}';\n`);
-  combined.set(path, files);
-  mkdirSync(dirname(join(ROOT, path)), { recursive: true });
-  writeFileSync(join(ROOT, path), imports.join(''));
+/** Writes one file that imports these test files of `folder`, so that they share a process. */
+export function together(folder, files) {
+  const path = `dist/together/${folder.replaceAll('/', '-')}.js`;
+  const imports = files.map((file) => `import '../../${file}';\n`).join('');
+  const target = join(ROOT, path);
+  mkdirSync(dirname(target), { recursive: true });
+  // Another run may be reading it.
+  if (!existsSync(target) || readFileSync(target, 'utf8') !== imports)
+    writeFileSync(target, imports);
   return path;
 }
 
-/** The tests of each room together; the simulations by themselves, as they take longest. */
-export function unitTests() {
-  const rooms = readdirSync(join(ROOT, 'dist', 'src')).filter((room) => room !== 'sim');
-  const folders = rooms.map((room) => `src/${room}`).filter((one) => testFiles(one).some(isQuick));
-  return [...testFiles('src/sim').filter(isQuick), ...folders.map(together)];
-}
-
-export function scenarioTests() {
-  return [together('test/scenarios')];
-}
-
-export function featureSimulations() {
-  return [together('test/simulation')];
-}
-
-/** The unit and scenario tests that the functions above leave out. */
-export function slowUnitTests() {
-  return testFiles('src', 'test/scenarios', 'tools').filter(isSlow);
-}
-
-/** Tests of the host's use of Node's own APIs, which run on every supported Node. */
-export const isOfHost = (file) => file.startsWith(join('dist', 'src', 'host'));
-
-/** The arguments of a Node that runs test files, so many at a time, each in a process of its own. */
-export function testArguments(files, { atOnce = 2 } = {}) {
+/** The arguments of a Node that runs test files, two at a time, each in a process of its own. */
+export function testArguments(files) {
   // Without files, Node would search the whole checkout for tests.
   if (files.length === 0) throw new Error('a suite has no test files');
-  const reporter = join(ROOT, 'tools', 'testing', 'test-summary.mjs');
-  const flags = ['--test', `--test-concurrency=${atOnce}`];
+  const reporter = new URL('test-summary.mjs', import.meta.url);
+  const flags = ['--test', '--test-concurrency=2'];
   return [...HEAP, ...flags, `--test-reporter=${reporter}`, ...files];
 }
 
@@ -96,7 +66,7 @@ export function suiteEnvironment() {
   return { npm_config_cafile: cafile, ...env };
 }
 
-/** In CI only, where nobody can look at a hang. The longest suite takes 15 minutes on two cores. */
+/** In CI only, where nobody can look at a hang. The mutants have a timeout of their own. */
 const SUITE_TIMEOUT_MS = process.env.CI === 'true' ? 45 * 60_000 : undefined;
 
 /**
@@ -109,6 +79,7 @@ export function runSuite({
   args,
   env = {},
   timeoutMs = SUITE_TIMEOUT_MS,
+  isLowPriority = false,
   onOutput,
 }) {
   const startedMs = Date.now();
@@ -119,6 +90,7 @@ export function runSuite({
       env: { ...suiteEnvironment(), ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
+    if (isLowPriority) lowerPriority(child);
     child.stdout.on('data', (part) => said.push(part));
     child.stderr.on('data', (part) => said.push(part));
     child.on('error', (error) => said.push(Buffer.from(`${error.message}\n`)));
@@ -138,8 +110,10 @@ export function runSuite({
       const hasPassed = status === 0 && !hasTimedOut;
       const verdict = hasPassed ? 'passed' : 'FAILED';
       said.push(Buffer.from(`suite ${name}: ${verdict} in ${seconds} s${cpu}\n`));
-      process.stdout.write(Buffer.concat(said));
-      onOutput?.(Buffer.concat(said).toString());
+      const output = Buffer.concat(said).toString();
+      // The counts of a suite without failures and skips appear only in the totals.
+      process.stdout.write(output.replace(/^\d+ passed, 0 failed\n/m, ''));
+      onOutput?.(output);
       resolve(hasPassed);
     });
   });
@@ -148,12 +122,26 @@ export function runSuite({
 const CLOCK_TICKS_PER_SECOND = 100;
 let cpuSeen = 0;
 
-/** The processor time of the suite that has just ended, where the kernel tells it (Linux). */
-function cpuOfEnded() {
-  if (!existsSync('/proc/self/stat')) return '';
+/** The CPU time of the child processes that have exited. Only Linux reports it. */
+export function cpuSecondsOfChildren() {
+  if (!existsSync('/proc/self/stat')) return undefined;
   const fields = readFileSync('/proc/self/stat', 'latin1').split(') ')[1].split(' ');
-  const seen = (Number(fields[13]) + Number(fields[14])) / CLOCK_TICKS_PER_SECOND;
+  return (Number(fields[13]) + Number(fields[14])) / CLOCK_TICKS_PER_SECOND;
+}
+
+/** The processor time of the suite that has just ended. */
+function cpuOfEnded() {
+  const seen = cpuSecondsOfChildren();
+  if (seen === undefined) return '';
   const seconds = seen - cpuSeen;
   cpuSeen = seen;
-  return `, ${seconds.toFixed(0)} s of processor time`;
+  return `, ${seconds.toFixed(1)} s of CPU`;
+}
+
+function lowerPriority({ pid }) {
+  try {
+    if (pid !== undefined) setPriority(pid, Math.min(19, getPriority() + 10));
+  } catch {
+    // The process has exited already.
+  }
 }

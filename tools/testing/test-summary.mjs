@@ -1,7 +1,7 @@
 // A reporter for node:test that prints what failed, with its error, and one closing line of counts:
 // `N passed, N failed`. What passes stays silent, but for lines of "ran N of N" and, with
 // TEST_FIGURES=true, all that it prints. TEST_TIMES=true lists the tests that take over 300 ms.
-// Files that take over 15 s are always listed. With CI=true, a skip fails unless it is listed here.
+// With TEST_STRICT=true, a skip fails unless it is listed here.
 // TEST_STDERR=true shows the tests' standard error as it comes.
 // A file without tests fails, and so does a run in which no test ran.
 
@@ -10,7 +10,6 @@ import { fileURLToPath } from 'node:url';
 import { sourceOf } from './command-line.mjs';
 import { withSourceLines } from './stack-traces.mjs';
 
-const LISTED_FILE_MS = 15_000;
 const STDERR_CHARACTERS = 4000;
 const TOLD = process.env.TEST_FIGURES === 'true' ? /./ : /ran \d+ of \d+|skipped:/;
 const LISTED_MS = process.env.TEST_TIMES === 'true' ? 300 : Number.POSITIVE_INFINITY;
@@ -37,7 +36,8 @@ function describeError(error) {
 const pathOf = (file) => sourceOf(file.startsWith('file:') ? fileURLToPath(file) : file);
 
 function skipLine(name, reason) {
-  if (process.env.CI !== 'true' || ALLOWED_SKIPS.has(name)) return `skipped: ${name} ${reason}\n`;
+  if (process.env.TEST_STRICT !== 'true' || ALLOWED_SKIPS.has(name))
+    return `skipped: ${name} ${reason}\n`;
   return failureLine(`${name} was skipped, which CI does not allow: ${reason}`);
 }
 
@@ -77,12 +77,6 @@ export default async function* summary(source) {
     if (event.type === 'test:stdout' && TOLD.test(event.data.message)) {
       yield event.data.message;
     }
-    if (event.type === 'test:complete' && resolve(event.data.name) === event.data.file) {
-      const fileMs = event.data.details.duration_ms;
-      if (fileMs > LISTED_FILE_MS) {
-        yield `slow file: ${Math.round(fileMs / 1000)} s ${relative('dist', event.data.file)}\n`;
-      }
-    }
     const durationMs = event.type === 'test:pass' ? event.data.details.duration_ms : 0;
     if (durationMs > LISTED_MS && event.data.nesting === 0) {
       yield `${Math.round(durationMs)} ms ${event.data.file} ${event.data.name}\n`;
@@ -111,8 +105,11 @@ export default async function* summary(source) {
       }
     }
   }
-  if (passed + failed === 0) yield failureLine('no test ran');
+  // A tier runs each file alone, and checks its own totals.
+  const isSkippedFile = skipped > 0 && process.env.TEST_TIER !== undefined;
+  if (passed + failed === 0 && !isSkippedFile) yield failureLine('no test ran');
+  const tier = process.env.TEST_TIER === 'deep' ? 'TEST_TIER=deep ' : '';
   for (const path of failedFiles)
-    yield `to repeat: SEED=${process.env.SEED ?? 1} npm test -- ${path}\n`;
+    yield `to repeat: ${tier}SEED=${process.env.SEED ?? 1} npm test -- ${path}\n`;
   yield `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}\n`;
 }

@@ -25,15 +25,18 @@ const CASES = [
 ];
 
 for (const [name, body, message] of CASES) {
-  test(`${name} fails in CI only`, (t) => {
+  test(`${name} fails under .ci/run only`, (t) => {
     const file = join(temporaryFolder(t, 'skip'), 'a.test.mjs');
     writeFileSync(
       file,
       `import { describe, test } from 'node:test';\n${body};\ntest('other', () => {});`,
     );
     const reporter = `--test-reporter=${join(ROOT, 'tools/testing/test-summary.mjs')}`;
-    const run = (CI) =>
-      spawnSync(process.execPath, ['--test', reporter, file], { env: { CI }, encoding: 'utf8' });
+    const run = (TEST_STRICT) =>
+      spawnSync(process.execPath, ['--test', reporter, file], {
+        env: { CI: 'true', TEST_STRICT },
+        encoding: 'utf8',
+      });
     assert.equal(run('').status, 0);
     const { status, stdout } = run('true');
     assert.equal(status, 1);
@@ -65,7 +68,10 @@ test('a failure names the TypeScript line', (t) => {
   const body = `test('a', async () => (await import(${TOOLS})).requireTool('a', false))`;
   writeFileSync(file, `import { test } from 'node:test';\n${body}`);
   const args = ['--test', `--test-reporter=${join(ROOT, 'tools/testing/test-summary.mjs')}`, file];
-  const { stdout } = spawnSync(process.execPath, args, { env: { CI: 'true' }, encoding: 'utf8' });
+  const { stdout } = spawnSync(process.execPath, args, {
+    env: { TEST_STRICT: 'true' },
+    encoding: 'utf8',
+  });
   const [, path, line] = /\((.*required-tools\.ts):(\d+)/.exec(stdout) ?? assert.fail(stdout);
   assert.match(readFileSync(path, 'utf8').split('\n')[line - 1], /throw new Error/);
 });

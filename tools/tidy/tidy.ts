@@ -1,7 +1,7 @@
 // Enforces the structural rules: layers, no import cycles, a core free of Node and global clocks,
 // a head comment in every file, no banned names, no unused exports, at most 40 files in a folder,
 // no import from another test suite, and no assertion that accepts any error. File and function sizes
-// are only reported. `npm run tidy` prints the report; test/tidy.test.ts fails on any violation.
+// are only reported. `npm run tidy` prints the report; test/tidy.quick.test.ts fails on any violation.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';

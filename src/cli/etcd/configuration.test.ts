@@ -1,5 +1,5 @@
 // What the server is told wrongly, and what it says to it; what it takes from where. That etcd says
-// the same is looked at in test/interop/etcd/commands/options.test.ts.
+// the same is looked at in test/interop/etcd/commands/options.ecosystem.test.ts.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -11,8 +11,9 @@ test('a cluster in a program goes on without its leader, and takes it back', asy
   const alone = await startEtcd();
   t.after(() => alone.stop());
   const { kv } = cluster.client;
-  await kv.put('a', '1');
-  const watch = cluster.client.watch('a');
+  const { revision } = await kv.put('a', '1');
+  // The watch may be on a member that has not applied the put yet.
+  const watch = cluster.client.watch('a', { fromRevision: revision + 1 });
   await watch.begun;
 
   const leader = await cluster.leader();

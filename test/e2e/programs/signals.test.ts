@@ -1,7 +1,7 @@
 // Signals: SIGTERM and SIGINT end the server gracefully and by that signal, with requests in
 // flight, with streams that have no end, and at any moment of a start; what was acknowledged is
 // there afterwards. SIGUSR1 and SIGUSR2, on which Node would open a debugger or die, mean nothing.
-// SIGHUP is ignored without a terminal; test/interop/package/launchers.test.ts covers terminals and nohup.
+// SIGHUP is ignored without a terminal; test/interop/package/launchers.slow.test.ts covers terminals and nohup.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -11,7 +11,7 @@ import { countFrom, SEED } from '../run-settings.js';
 
 const FIRST = Number(process.env.FUZZ_FIRST ?? 0);
 assert.ok(Number.isInteger(FIRST) && FIRST >= 0, 'FUZZ_FIRST must be the index of an input');
-const INPUTS = countFrom('FUZZ_INPUTS', 200_000);
+const INPUTS = countFrom('FUZZ_INPUTS', 15_000, { deep: 200_000 });
 /** Below this the share of inputs that pass says nothing. */
 const INPUTS_JUDGED = 1000;
 const SHARE_MIN = 0.3;

@@ -1,5 +1,5 @@
 // Requests for the JSON gateway, in the order in which they are sent: each server sees them all, so
-// each answer depends on those before. `gateway.test.ts` sends them to the real one and to ours.
+// each answer depends on those before. `gateway.slow.test.ts` sends them to the real one and to ours.
 
 export interface GatewayRequest {
   /** Below /v3/, or from the root on. */

@@ -42,7 +42,8 @@ async function startMember(t, user, flags, env = {}) {
   };
 }
 
-const skip = findApiServer() === undefined && process.env.CI !== 'true' && 'no kube-apiserver';
+const skip =
+  findApiServer() === undefined && process.env.TEST_STRICT !== 'true' && 'no kube-apiserver';
 
 test('service-account tokens of kube-apiserver', { skip }, async (t) => {
   const folder = temporaryFolder(t, 'service-accounts');

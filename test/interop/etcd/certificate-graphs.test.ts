@@ -12,7 +12,7 @@ import { generateGraph } from './certificate-graphs.js';
 import { askProgram, findInteropProgram, skipWithout } from '../../harness/oracles.js';
 import { countFrom, SEED } from '../../harness/run-settings.js';
 
-const GRAPHS = countFrom('GRAPHS', 900);
+const GRAPHS = countFrom('GRAPHS', 400, { deep: 900 });
 /** A handshake costs far more than a validation. */
 const HANDSHAKE_ONE_IN = 3;
 const program = findInteropProgram('x509check');

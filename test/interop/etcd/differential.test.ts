@@ -17,7 +17,7 @@ import { newMember } from '../../harness/built-server.js';
 import { countFrom, SEED } from '../../harness/run-settings.js';
 
 const TOOL = join(ROOT, 'dist', 'tools', 'differential', 'main.js');
-const RANDOM = String(countFrom('DIFFERENTIAL_RANDOM', 10_000));
+const RANDOM = String(countFrom('DIFFERENTIAL_RANDOM', 2000, { deep: 10_000 }));
 const TOOL_TIMEOUT_MS = 600_000;
 /** The real member's disk is not under test here, and its fsync is most of the time. */
 const REAL_FLAGS = ['--unsafe-no-fsync'];

@@ -23,7 +23,6 @@ import {
   walDir,
 } from '../../harness/disks/data-directory.js';
 import { GO_ETCD, GO_ETCDUTL, skip } from '../../harness/go-etcd.js';
-import { findInteropProgram } from '../../harness/oracles.js';
 import { countFrom, SEED } from '../../harness/run-settings.js';
 import { damageDirectory } from './seeded-damage.js';
 import { call, makeSpecimen, reset, served } from './specimens.js';
@@ -379,20 +378,9 @@ async function withLostAuthEnable(t) {
   assert.match(stderr, /lost data may have enabled authentication/);
 }
 
-async function withV2Keys(t) {
-  const member = newMember(t, { binary: findInteropProgram('etcd-3.5'), flags: ['--enable-v2'] });
-  await member.start();
-  const response = await fetch(`${member.clientUrl}/v2/keys/a?value=b`, { method: 'PUT' });
-  assert.equal(response.status, 201, await response.text());
-  await member.stop();
-  const { report } = await runSalvage(member.dataDir, `${member.dataDir}.db`);
-  assert.match(report.doubts.join(), /the v2 store may have keys/);
-}
-
 describe('salvage', { concurrency: true }, () => {
   test('a directory whose WAL lacks its oldest segments', withPurgedLog);
   test('authentication is never turned off silently', withAuthentication);
   test('an unproven end of the WAL leaves authentication in doubt', withLostAuthEnable);
-  test('the v2 keys of etcd 3.5 are not dropped silently', { skip }, withV2Keys);
   test('a directory of Go etcd', { skip }, ofGoEtcd);
 });

@@ -21,7 +21,7 @@ import { startServer } from '../../../harness/built-server.js';
 import { countFrom, SEED } from '../../../harness/run-settings.js';
 
 const WORKLOAD_SEED = SEED + 4;
-const STOPS = countFrom('REMAINS_STOPS', 200);
+const STOPS = countFrom('REMAINS_STOPS', 80, { deep: 200 });
 /** Of some 1500 moments of the script; the first STOPS are taken. */
 const ONE_IN = 6;
 const AT_ONCE = 3;

@@ -19,7 +19,7 @@ import { newMember } from '../../../harness/built-server.js';
 import { countFrom, SEED } from '../../../harness/run-settings.js';
 
 const WORKLOAD_SEED = SEED + 6;
-const OPERATIONS = countFrom('FILES_OPERATIONS', 50_000);
+const OPERATIONS = countFrom('FILES_OPERATIONS', 25_000, { deep: 50_000 });
 const PHASES = 12;
 const VALUE_BYTES_MAX = 1_400_000;
 /** Snapshots every thousand entries; compactions slow enough to be caught half-way. */

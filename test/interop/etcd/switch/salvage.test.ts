@@ -1,4 +1,4 @@
-// `etcdutl salvage` on directories of etcd 3.4, which applies some entries differently.
+// `etcdutl salvage` on directories of etcd 3.4, which applies some entries differently, and of 3.5.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -9,7 +9,7 @@ import { newHost } from '../../../../src/cli/etcdutl/database-file.js';
 import { newMember } from '../../../harness/built-server.js';
 import { databasePath } from '../../../harness/disks/data-directory.js';
 import { ROOT } from '../../../harness/oracles.js';
-import { GO_34, skip } from './old-releases.js';
+import { GO_34, GO_35, skip } from './old-releases.js';
 
 const etcdutl = (...args) => spawnSync(join(ROOT, 'bin', 'etcdutl'), args, { encoding: 'utf8' });
 
@@ -89,4 +89,21 @@ describe('salvage of etcd 3.4', { skip }, () => {
     assert.match(replayed.stdout, /with 1 keys at revision 2: data may be lost or wrong/);
     assert.deepEqual(await keysAfterRestore(t, path), ['k0']);
   });
+});
+
+test('the v2 keys of etcd 3.5 are not dropped silently', { skip }, async (t) => {
+  const member = newMember(t, { binary: GO_35, flags: ['--enable-v2'] });
+  await member.start();
+  const response = await fetch(`${member.clientUrl}/v2/keys/a?value=b`, { method: 'PUT' });
+  assert.equal(response.status, 201, await response.text());
+  await member.stop();
+  const { dataDir } = member;
+  const { status, stdout } = etcdutl(
+    'salvage',
+    `--data-dir=${dataDir}`,
+    '-w=json',
+    `${dataDir}.db`,
+  );
+  assert.equal(status, 3);
+  assert.match(JSON.parse(stdout).doubts.join(), /the v2 store may have keys/);
 });

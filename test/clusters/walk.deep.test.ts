@@ -1,6 +1,6 @@
 // Walks every method of the service descriptors and every HTTP route of a real member under a memory
 // cap. A new method or route fails here until it has a row in walked-methods.ts or walked-routes.ts.
-// walk-output.test.ts continues with escaped values, waiters and blocks of the main thread.
+// walk-output.deep.test.ts continues with escaped values, waiters and blocks of the main thread.
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

@@ -10,7 +10,7 @@ import { MANIFEST, run } from '../../harness/installed-package.js';
 import { ROOT } from '../../harness/oracles.js';
 
 const actionlint = findCondaProgram('actionlint', 'actionlint=1.7.12');
-const skip = actionlint === undefined && process.env.CI !== 'true' && 'no actionlint';
+const skip = actionlint === undefined && process.env.TEST_STRICT !== 'true' && 'no actionlint';
 const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 
 test('actionlint accepts the workflows', { skip }, () => {

@@ -56,9 +56,10 @@ test('keys: text, bytes, ranges, and a scope of their own', async (t) => {
 
 test('a scan tells every key once, as of one revision', async (t) => {
   const { kv } = clientOf(t, server);
-  const all: Promise<unknown>[] = [];
-  for (let i = 0; i < 3000; i++) all.push(kv.put(`k${String(i).padStart(5, '0')}`, 'v'));
-  await Promise.all(all);
+  for (let first = 0; first < 3000; first += 100) {
+    const put = (i: number) => kv.put(`k${String(first + i).padStart(5, '0')}`, 'v');
+    await Promise.all(Array.from({ length: 100 }, (_, i) => put(i)));
+  }
   const keys: string[] = [];
   for await (const batch of kv.scan({ prefix: 'k' })) {
     if (keys.length === 0) await kv.delete({ prefix: 'k' });

@@ -1,0 +1,158 @@
+// What each tier runs. A suite is one process: a test file, a block of seeds or a static check.
+// Import this after the build.
+import { readdirSync, readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { SIMULATIONS } from '../../dist/src/sim/catalog.js';
+import { SEED } from '../../dist/test/harness/run-settings.js';
+import { ROOT, SOURCE_FOLDERS } from '../build/install.mjs';
+import { sourceOf } from './command-line.mjs';
+import { binOf, RELEASE_VERSION, VERSIONS } from './nodes.mjs';
+import { testArguments, testFiles, together } from './suites.mjs';
+import { isIn, tierOf } from './tiers.mjs';
+
+/**
+ * @typedef {object} Suite
+ * @property {string} name
+ * @property {string[]} args The arguments of Node.js.
+ * @property {Record<string, string>} [env]
+ * @property {string[]} [files] The test files that it runs.
+ * @property {string} [nodeVersion] By default, the version that runs this program.
+ * @property {number} [timeoutMs]
+ * @property {boolean} [isRealTime] It starts servers, whose timers a busy processor disturbs.
+ * @property {boolean} [needsDisk] Its temporary files must not be in memory.
+ */
+
+const TSC = 'node_modules/typescript/bin/tsc';
+const BIOME = 'node_modules/@biomejs/biome/bin/biome';
+
+/** The seeds of each simulation in the slow tier. A new entry of the catalog gets the default. */
+const SEEDS = {
+  '--alone': 6,
+  '--cluster': 16,
+  '--sessions': 6,
+  '--stalls': 8,
+  '--false-alarms': 1,
+  '--damage': 12,
+  '--scaling': 12,
+  '--backup': 2,
+  '--disasters': 8,
+};
+const SEEDS_DEFAULT = 3;
+const DEEP_SEEDS_FACTOR = 4;
+/** The simulator runs seed 50 twice, and compares the traces. */
+const FIRST_SEED = SEED + 49;
+
+/** In the order of their start. The first ones need no Go program, which is built meanwhile. */
+const REAL_TIME_TESTS = [
+  /\/test\/e2e\//,
+  /\/test\/(clusters|compatibility|console)\//,
+  /\/test\/(proof\/(?!bit-rot)|big\/|fuzz\/server-bytes)/,
+  /\/test\/drill\/(.*\/real\/|drill\.|stories\/restored-with-go)/,
+  /\/test\/(documents|interop)\/(?!package\/(package-|standalone)|kubernetes\/.*fixtures)/,
+];
+/** A start of the programs, and the installed package. */
+const START_TESTS = /\/(programs\/(quiet-start|code-cache)|package\/package)\./;
+
+const startOrder = (file) => REAL_TIME_TESTS.findIndex((pattern) => pattern.test(file));
+const ALL_FILES = testFiles(...SOURCE_FOLDERS).sort((a, b) => startOrder(a) - startOrder(b));
+const filesOf = (tier) => ALL_FILES.filter((file) => tierOf(file) === tier);
+
+/** @type {Record<string, () => Suite[]>} */
+export const SUITES_OF_TIER = {
+  quick: () => [
+    program('lint', BIOME, 'check', '--error-on-warnings'),
+    program('types', TSC, '-p', '.'),
+    program('types of the console', TSC, '-p', 'src/console'),
+    ...sharingProcesses(filesOf('quick')),
+  ],
+  slow: () => [
+    goPrograms(),
+    ...simulations(1),
+    ...filesOf('slow').map(longTest),
+    ...startTests().map((suite) => onNode(RELEASE_VERSION, suite)),
+  ],
+  ecosystem: () => [goPrograms('--ecosystem'), ...filesOf('ecosystem').map(longTest)],
+  deep: () => [
+    goPrograms(),
+    mutants(),
+    ...simulations(DEEP_SEEDS_FACTOR),
+    ...ALL_FILES.filter((file) => tierOf(file) === 'deep' || hasDeepCounts(file)).map(longTest),
+    ...VERSIONS.flatMap((version) => testsOfEachNode().map((suite) => onNode(version, suite))),
+  ],
+};
+
+function program(name, ...args) {
+  return { name, args };
+}
+
+function goPrograms(...flags) {
+  return program('build of the Go programs', 'dist/test/interop/build-oracles.js', ...flags);
+}
+
+function mutants() {
+  const args = ['--single-threaded-gc', 'dist/tools/mutants/main.js', '--known'];
+  return { name: 'mutants', args, nodeVersion: RELEASE_VERSION, timeoutMs: 180 * 60_000 };
+}
+
+function simulations(factor) {
+  return Object.keys(SIMULATIONS).map((flags) => {
+    const seeds = factor * (SEEDS[flags] ?? SEEDS_DEFAULT);
+    const line = `dist/src/sim/runner.js ${flags} --from ${FIRST_SEED} --seeds ${seeds} --jobs 1`;
+    return { name: `simulation ${flags}`, args: line.split(' '), nodeVersion: RELEASE_VERSION };
+  });
+}
+
+function test(file) {
+  const printsFigures = isIn(file, 'test/sweep', 'test/proof', 'test/big', 'test/interop');
+  return {
+    name: sourceOf(file),
+    args: testArguments([file]),
+    files: [file],
+    env: { TEST_FIGURES: String(printsFigures) },
+    isRealTime: startOrder(file) >= 0,
+    needsDisk: isIn(file, 'src', 'test/contract', 'test/proof', 'test/big'),
+  };
+}
+
+/** A test on virtual time has the same result on every Node.js, and is a third faster on this one. */
+function longTest(file) {
+  const suite = test(file);
+  const dependsOnNode = suite.isRealTime || isIn(file, 'src/host', 'test/contract', 'test/interop');
+  if (dependsOnNode && !isIn(file, 'test/drill')) return suite;
+  return { ...suite, nodeVersion: RELEASE_VERSION };
+}
+
+/** The tests of a module share a process, because starting one takes longer than most of them. */
+function sharingProcesses(files) {
+  const modules = readdirSync(join(ROOT, 'dist', 'src')).map((name) => `src/${name}`);
+  const folders = ['test/scenarios', ...modules];
+  const shared = folders.flatMap((folder) => {
+    const own = files.filter((file) => isIn(file, folder));
+    if (own.length === 0) return [];
+    return { ...test(together(folder, own)), name: folder, files: own, needsDisk: true };
+  });
+  return [...shared, ...files.filter((file) => !isIn(file, ...folders)).map(test)];
+}
+
+function startTests() {
+  return ALL_FILES.filter((file) => START_TESTS.test(file)).map(test);
+}
+
+function testsOfEachNode() {
+  const units = filesOf('quick').filter((file) => isIn(file, 'src', 'test/scenarios'));
+  const ofHost = filesOf('slow').filter((file) => isIn(file, 'src/host'));
+  return [...sharingProcesses(units), ...ofHost.map(test), ...startTests()];
+}
+
+/** The programs that the suite starts use this version too. */
+function onNode(nodeVersion, suite) {
+  const PATH = `${binOf(nodeVersion)}${delimiter}${process.env.PATH}`;
+  const name = `${suite.name} on Node ${nodeVersion}`;
+  return { ...suite, name, nodeVersion, env: { ...suite.env, PATH } };
+}
+
+/** Whether the file passes `{ deep }` to `countFrom`. The fuzzers do so through their harness. */
+function hasDeepCounts(file) {
+  if (isIn(file, 'test/fuzz/layers')) return true;
+  return /countFrom\([^)]*\bdeep:/.test(readFileSync(join(ROOT, file), 'utf8'));
+}
