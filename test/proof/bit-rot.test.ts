@@ -1,4 +1,4 @@
-// A hundred thousand flipped bits in the files of a data directory, one at a time: each is refused
+// Flipped bits in the files of a data directory, one at a time: each is refused
 // with one line, or changes nothing that anybody reads.
 //
 // SEED chooses the bits, ROT_FLIPS how many. A few are tried on the built server too.

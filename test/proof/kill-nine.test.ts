@@ -1,4 +1,4 @@
-// The built server, killed with SIGKILL a hundred times: under load, and while it starts. After
+// The built server, killed with SIGKILL many times: under load, and while it starts. After
 // each kill the next start must hold every put that was acknowledged, at its revision and with its
 // value, and nothing that was never sent; at the end all of them are read once more.
 //
