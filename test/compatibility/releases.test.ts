@@ -1,7 +1,7 @@
 // The two compatibility promises, for every recorded release: programs written against it keep
 // working, and the data that it wrote keeps opening. 0.1.0 is commit 50a2b3c, 0.2.0 is b0bc73e,
-// 0.3.0 is f9e6cfb, 0.4.0 is 1e2244e, and 0.5.0 is 14088df. The files.json.gz and features.json.gz
-// of 0.4.0 are from dde3e71.
+// 0.3.0 is f9e6cfb, 0.4.0 is 1e2244e, 0.5.0 is 14088df, and 0.6.0 is 11a2d4f. The files.json.gz and
+// features.json.gz of 0.4.0 are from dde3e71.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -10,7 +10,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { startServer } from '../harness/built-server.js';
 import { temporaryFolder } from '../harness/folders.js';
+import { MANIFEST } from '../harness/installed-package.js';
 import { ROOT } from '../harness/oracles.js';
+import { PREVIOUS_RELEASE } from '../harness/release-checkout.js';
 import { publicSurface } from './public-surface.js';
 import {
   contentsOf,
@@ -20,6 +22,14 @@ import {
   ROOT_USER,
   unpack,
 } from '../harness/stored-data.js';
+
+test('the drill and the benchmarks compare with the previous release', () => {
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  const skipped = readdirSync(RELEASES).filter(
+    (release) => compare(PREVIOUS_RELEASE.version, release) < 0 && release !== MANIFEST.version,
+  );
+  assert.deepEqual(skipped, [], 'update PREVIOUS_RELEASE in test/harness/release-checkout.ts');
+});
 
 for (const release of readdirSync(RELEASES)) {
   const recorded = (name) => readFileSync(join(RELEASES, release, name), 'utf8');

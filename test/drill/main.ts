@@ -65,7 +65,7 @@ function parseSettings(): Settings {
     shrinkSeconds: number('shrink-seconds', 60, 0),
     site,
     isStrict: values.strict,
-    references: ['0.4.0', 'go'],
+    references: ['previous', 'go'],
     trace: values.trace ? console.log : undefined,
   };
 }

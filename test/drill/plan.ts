@@ -54,7 +54,7 @@ export function drawPlan(seed: number): Plan {
   for (const [option, capability] of Object.entries(OPTIONS))
     if (capability === undefined && random.chance(1, 3)) options.add(option as Option);
   if (steps.some(({ procedure }) => procedure === 'backup-restore')) options.add('backup');
-  if (steps.some(({ procedure }) => procedure === 'upgrade')) options.add('0.4.0-members');
+  if (steps.some(({ procedure }) => procedure === 'upgrade')) options.add('previous-members');
   if (steps.some(({ mistake }) => mistake === 'wal-dir-forgotten')) options.add('wal-dir');
   const size = pick(random, theme ? [1, 2, 3, 3] : [1, 1, 2, 3, 3, 3, 3, 4, SIZE_MAX]);
   return { seed, size, options: [...options], steps };
@@ -62,7 +62,7 @@ export function drawPlan(seed: number): Plan {
 
 function drawStep(random: Prng, theme?: Theme): Step {
   const everywhere = Object.keys(PROCEDURES).filter((name) =>
-    [undefined, '0.4.0'].includes(PROCEDURES[name as ProcedureName].needs),
+    [undefined, 'previous'].includes(PROCEDURES[name as ProcedureName].needs),
   ) as ProcedureName[];
   const procedure = theme?.procedure ?? pick(random, [...everywhere, ...RISKIEST]);
   const fitting = (Object.keys(MISTAKES) as MistakeName[]).filter((name) => {

@@ -117,7 +117,7 @@ function factsOf(world: World, { hosts: names }: Violation): string[] {
     ...world.facts,
     ...(isUnlisted ? ['a removed member started without data'] : []),
     ...hosts.map(({ release }) => `a member of release ${release}`),
-    ...(hosts.some(({ release }) => release === 'current') ? [] : ['only other releases']),
+    ...(hosts.every(({ release }) => release === 'go') ? ['only Go etcd'] : []),
     ...origins.map((origin) => `a member whose origin is ${origin?.kind}`),
     ...(new Set(origins).size > 1 ? ['members of different histories'] : []),
     ...(2 * oldRunning.length > earlierVoters.length ? ['the old majority runs'] : []),

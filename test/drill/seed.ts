@@ -17,7 +17,7 @@ export interface SeedOptions {
   /** Known faults fail too. */
   readonly isStrict?: boolean;
   /** The releases of rule 4. */
-  readonly references: readonly ('0.4.0' | 'go')[];
+  readonly references: readonly ('previous' | 'go')[];
   readonly shrinkSeconds: number;
   readonly trace?: (line: string) => void;
 }

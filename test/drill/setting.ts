@@ -18,7 +18,7 @@ export const OPTIONS = {
   'service-user': 'users',
   'certs-dir': 'tls',
   'go-members': 'go',
-  '0.4.0-members': '0.4.0',
+  'previous-members': 'previous',
 } as const satisfies Record<string, Capability | undefined>;
 export type Option = keyof typeof OPTIONS;
 

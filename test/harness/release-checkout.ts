@@ -1,4 +1,4 @@
-// A built checkout of an earlier release, made once from the git history and cached in interop/bin.
+// A built checkout of the previous release, made once from the git history and cached in interop/bin.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
@@ -6,16 +6,12 @@ import { join } from 'node:path';
 import { buildAlone, ROOT } from './oracles.js';
 import { outputOf } from './program-output.js';
 
-const COMMITS = { '0.4.0': '1e2244e', '0.5.0': '14088df' };
-
-/** The release that the benchmarks compare this build with. */
-export function previousRelease(): string | undefined {
-  return releaseCheckout('0.5.0');
-}
+/** The release that the drill and the benchmarks compare this build with. */
+export const PREVIOUS_RELEASE = { version: '0.6.0', commit: '11a2d4fe' } as const;
 
 /** The path of the checkout. Undefined if git lacks the commit, as in a shallow clone. */
-export function releaseCheckout(version: keyof typeof COMMITS): string | undefined {
-  const commit = COMMITS[version];
+export function previousRelease(): string | undefined {
+  const { commit } = PREVIOUS_RELEASE;
   const checkout = join(ROOT, 'interop', 'bin', `etcd-ts-${commit}`);
   if (existsSync(checkout)) return checkout;
   const lookup = spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${commit}^{commit}`]);
@@ -36,7 +32,7 @@ function build(commit: string, checkout: string): void {
   outputOf('git', ['-C', ROOT, 'archive', '--output', archive, commit]);
   outputOf('tar', ['-xf', archive, '-C', staging]);
   symlinkSync(join(ROOT, 'node_modules'), modules);
-  outputOf(process.execPath, [join(staging, 'tools', 'build.mjs'), '--quiet']);
+  outputOf('npm', ['run', 'build'], { cwd: staging });
   // At run time, Node finds the node_modules above interop/bin. Biome rejects a nested configuration.
   for (const path of [archive, modules, join(staging, 'biome.json')]) rmSync(path);
   renameSync(staging, checkout);

@@ -26,21 +26,20 @@ export const EXCEPTIONS: readonly Signature[] = [
       'The manual forbids it. Its flags name no peer and no peer dials a removed member, so nothing tells it from a new cluster.',
   },
   {
-    name: 'another release restarts with --force-new-cluster',
+    name: 'Go etcd restarts with --force-new-cluster',
     violation: /^rule (1, split|2, lost|3, stuck)/,
-    facts: [/^release (go|0\.4\.0) restarted with --force-new-cluster$/],
-    reason:
-      'Go etcd and 0.4.0 force a new cluster at every start with the flag, and cannot be changed.',
+    facts: [/^release go restarted with --force-new-cluster$/],
+    reason: 'Go etcd forces a new cluster at every start with the flag, and cannot be changed.',
   },
   {
-    name: 'other releases mix members that were not restored from the same file',
+    name: 'Go etcd mixes members that were not restored from the same file',
     violation: /^rule 1, (diverged|hashes)/,
     facts: [
-      /^only other releases/,
+      /^only Go etcd$/,
       /^members of different histories|restore \(wrong-file\)$/,
       /origin is restore$/,
     ],
-    reason: 'Go etcd and 0.4.0 do not compare their data after a restore, and cannot be changed.',
+    reason: 'Go etcd does not compare its data after a restore, and cannot be changed.',
   },
   {
     name: 'the directory of a running member is moved',
@@ -59,38 +58,21 @@ export const EXCEPTIONS: readonly Signature[] = [
   {
     name: 'a start of another release is refused badly',
     violation: /^rule 3, (changed|no advice|cause not named): (?!.*\betcd(ctl|utl) [a-z-]+: )/,
-    facts: [/^a member of release (go|0\.4\.0)$/],
-    reason: 'The messages of Go etcd and 0.4.0 cannot be changed.',
+    facts: [/^a member of release (go|previous)$/],
+    reason: 'The messages of Go etcd and of the previous release cannot be changed.',
   },
 ];
 
-/** Rule 4: refusals that are deliberate, although a reference may keep serving. */
+/** Rule 4: deliberate refusals of a member that the drill has damaged, although a reference may keep serving. */
 const DELIBERATE_OUTAGES: readonly {
   readonly outage: RegExp;
-  readonly release: 'go' | '0.4.0';
-  /** The drill must have damaged the member that exits. */
-  readonly needsDamage: boolean;
+  readonly release: 'go' | 'previous';
   readonly reason: string;
 }[] = [
   {
     outage: /the data directory is damaged/,
     release: 'go',
-    needsDamage: true,
     reason: 'Go etcd has no page checksums, and serves a damaged database until it reads the page.',
-  },
-  {
-    outage: /^\S+ no longer trusts the CA of the clients$/,
-    release: '0.4.0',
-    needsDamage: false,
-    reason:
-      'Removing a CA ends the open connections of its clients. 0.4.0 refuses only their new ones.',
-  },
-  {
-    outage: /db is corrupt: page \d+: checksum mismatch.*start this one with --auto-repair/,
-    release: '0.4.0',
-    needsDamage: true,
-    reason:
-      'The drill has damaged that page. 0.4.0 refuses it too, unless its other advice led the operator to salvage or accept it before a start.',
   },
 ];
 
@@ -98,7 +80,7 @@ const DELIBERATE_OUTAGES: readonly {
 export function isDeliberate(release: string, outage: string, damaged: readonly string[]): boolean {
   const isDamaged = damaged.some((name) => outage.startsWith(`${name} `));
   return DELIBERATE_OUTAGES.some(
-    (row) => row.release === release && row.outage.test(outage) && (isDamaged || !row.needsDamage),
+    (row) => row.release === release && row.outage.test(outage) && isDamaged,
   );
 }
 

@@ -41,7 +41,7 @@ async function heal(world: World): Promise<Diagnosis> {
     await awaitService(world);
     const unwell = unhealthy(world);
     if (round === 1 && !world.hosts.some(hasExited))
-      world.outages.push(...unwell.map((host) => outageOf(world, host)));
+      world.outages.push(...unwell.map((host) => `${host.name} does not serve`));
     const diagnosis = await runDoctor(world);
     // Otherwise doctor has examined another cluster, such as one that started without data.
     const isExamined = world.hosts.some((host) => host.isRunning && world.isCurrent(host));
@@ -75,13 +75,6 @@ function isRepairing({ isRunning, run }: Host): boolean {
 
 function isWanted(world: World, host: Host): boolean {
   return world.isCurrent(host) && (world.serving.length === 0 || !!world.memberOf(host));
-}
-
-function outageOf({ hasCertificates, admin }: World, { name, machine, flags }: Host): string {
-  if (!hasCertificates || flags['certs-dir'] === undefined) return `${name} does not serve`;
-  const trusted = `${machine.read('certs/ca.crt')}`.match(/-+BEGIN[^-]+-+[^-]+/g) ?? [];
-  const isTrusted = trusted.some((ca) => `${admin.read('pki/clients/root/ca.crt')}`.includes(ca));
-  return isTrusted ? `${name} does not serve` : `${name} no longer trusts the CA of the clients`;
 }
 
 function unhealthy(world: World): Host[] {

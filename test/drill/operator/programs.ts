@@ -16,7 +16,8 @@ export interface Invocation {
 }
 
 const COMMAND_TIMEOUT_MS = 30_000;
-const ONLY_ETCD_TS = /^(--join.*|--read-replica|--auto-repair|--certs-dir|--backup-url)$/;
+const ONLY_ETCD_TS =
+  /^(--join.*|--read-replica|--auto-reclaim|--auto-repair|--certs-dir|--backup-url)$/;
 const ONLY_OUR_ETCDUTL = ['backup', 'salvage', 'accept-damage', 'check', 'certs'];
 
 export function launch(world: World, invocation: Invocation): Process {
@@ -41,8 +42,6 @@ export function launch(world: World, invocation: Invocation): Process {
 function releaseOf({ options }: World, { program, args, release }: Invocation): Release {
   if (release !== undefined && release !== 'current') return release;
   if (program === 'etcdctl') return 'current';
-  if (options.reference !== undefined && args.includes('--auto-reclaim'))
-    throw new NotPortable('--auto-reclaim');
   if (options.reference === 'go') {
     const missing =
       program === 'etcd'

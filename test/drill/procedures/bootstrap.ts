@@ -19,7 +19,7 @@ export async function bootstrap(world: World, random: Prng): Promise<void> {
   for (const [at, host] of hosts.entries()) {
     if (at > 0 && random.chance(1, 2)) continue;
     if (world.has('go-members')) host.release = 'go';
-    if (world.has('0.4.0-members')) host.release = '0.4.0';
+    if (world.has('previous-members')) host.release = 'previous';
   }
   const initial = world.has('grown') ? hosts.slice(0, 1) : hosts;
   await startInitialMembers(world, initial);

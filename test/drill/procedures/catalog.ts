@@ -39,8 +39,8 @@ const TABLE = {
   'renew-certificates': { commands: tls.renewCertificates, needs: 'tls' },
   'revoke-client': { commands: tls.revokeClient, needs: 'tls' },
   'rotate-cas': { commands: tls.rotateCas, needs: 'tls' },
-  upgrade: { commands: configuration.upgrade, needs: '0.4.0' },
-  'roll-back': { commands: configuration.rollBack, needs: '0.4.0' },
+  upgrade: { commands: configuration.upgrade, needs: 'previous' },
+  'roll-back': { commands: configuration.rollBack, needs: 'previous' },
   'switch-to-go': { commands: configuration.switchToGo, needs: 'go' },
 } as const;
 

@@ -45,7 +45,7 @@ export function changeFlag(world: World, random: Prng): Commands {
 /** Clients then write more than the quota. */
 export function enableReclaim(world: World, random: Prng): Commands {
   const { roster, voters } = world;
-  if (roster.some(({ release }) => release !== 'current')) return undefined;
+  if (roster.some(({ release }) => release === 'go')) return undefined;
   const edit = { 'auto-reclaim': true, 'quota-backend-bytes': '1000000' } as const;
   const put = ['put', 'large', 'x'.repeat(40_000)];
   return [
@@ -83,9 +83,7 @@ export function upgrade(world: World, random: Prng): Commands {
 export function rollBack(world: World, random: Prng): Commands {
   const newer = shuffled(random, world.roster).filter(({ release }) => release === 'current');
   if (newer.length === 0) return undefined;
-  return newer.flatMap((host) =>
-    restart(host, { release: '0.4.0', edit: NO_RECLAIM, isRollout: true }),
-  );
+  return newer.flatMap((host) => restart(host, { release: 'previous', isRollout: true }));
 }
 
 export function switchToGo(world: World, random: Prng): Commands {

@@ -122,7 +122,7 @@ export async function revokeClient(world: World, random: Prng): Promise<Commands
 }
 
 async function checkRejected(world: World, host: Host, name: string): Promise<void> {
-  if (host.release !== 'current' || host.run?.flags['certs-dir'] === undefined) return;
+  if (host.release === 'go' || host.run?.flags['certs-dir'] === undefined) return;
   const certsDir = `${world.admin.home}/${name}`;
   const client = world.site.client({ endpoints: host.clientUrl, certsDir });
   const members = await client.rpc.cluster

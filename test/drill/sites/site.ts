@@ -5,9 +5,9 @@
 
 import type { Client, ClientOptions } from '../../../src/client/client.js';
 
-export type Release = 'current' | '0.4.0' | 'go';
+export type Release = 'current' | 'previous' | 'go';
 /** What not every site has. `users` is a service user beside root. */
-export type Capability = '0.4.0' | 'go' | 'tls' | 'users';
+export type Capability = 'previous' | 'go' | 'tls' | 'users';
 
 export interface Site {
   readonly kind: 'virtual' | 'real';

@@ -51,7 +51,7 @@ const at = (pattern: RegExp, ...revisions: number[]): RegExp =>
 
 describe('advice about the backup', {
   concurrency: true,
-  skip: process.platform !== 'linux',
+  skip: process.platform !== 'linux' && 'needs Linux',
 }, () => {
   withBackup(
     'a member that restarts empty gets its data back',

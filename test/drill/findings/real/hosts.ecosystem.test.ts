@@ -11,7 +11,10 @@ import { restart } from '../../operator/actions.js';
 import { realSite } from '../../sites/real/real-site.js';
 import { runOn } from '../cluster.js';
 
-describe('advice on hosts', { concurrency: true, skip: process.platform !== 'linux' }, () => {
+describe('advice on hosts', {
+  concurrency: true,
+  skip: process.platform !== 'linux' && 'needs Linux',
+}, () => {
   test('a certificate expires soon', async () => {
     await runOn(await realSite(['current']), { voters: 1 }, async (cluster) => {
       const [a] = cluster.hosts;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { findOracles, ROOT } from '../../../harness/oracles.js';
-import { releaseCheckout } from '../../../harness/release-checkout.js';
+import { previousRelease } from '../../../harness/release-checkout.js';
 import type { Address, Capability, Release } from '../site.js';
 
 export type Program = 'etcd' | 'etcdctl' | 'etcdutl';
@@ -73,7 +73,7 @@ function commandsOf(release: Release, goServer?: string): Commands | undefined {
     const go = findOracles();
     return go && { etcd: [goServer ?? go.etcd], etcdctl: [go.etcdctl], etcdutl: [go.etcdutl] };
   }
-  const checkout = release === 'current' ? ROOT : releaseCheckout('0.4.0');
+  const checkout = release === 'current' ? ROOT : previousRelease();
   if (checkout === undefined) return undefined;
   const command = (program: Program): string[] => [
     process.execPath,

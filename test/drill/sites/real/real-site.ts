@@ -23,7 +23,7 @@ const MACHINES_MAX = 127;
  * `goServer` is the executable of another version of Go etcd.
  */
 export async function realSite(
-  releases: readonly Release[] = ['current', '0.4.0', 'go'],
+  releases: readonly Release[] = ['current', 'previous', 'go'],
   goServer?: string,
 ): Promise<Site> {
   return new RealSite(new Programs(releases, goServer), [await freePort(), await freePort()]);

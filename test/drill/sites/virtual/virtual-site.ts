@@ -10,7 +10,7 @@ import { SimBucket } from '../../../../src/sim/world/sim-bucket.js';
 import { SimDrive } from '../../../../src/sim/world/sim-drive.js';
 import { SimHost } from '../../../../src/sim/world/sim-host.js';
 import { ROOT } from '../../../harness/oracles.js';
-import { releaseCheckout } from '../../../harness/release-checkout.js';
+import { previousRelease } from '../../../harness/release-checkout.js';
 import type { Address, Capability, Launch, Machine, Release, Site } from '../site.js';
 import { PortTable, Sockets, type Stack } from './port-table.js';
 import { loadPrograms, type ProgramName, type Programs } from './program-bundle.js';
@@ -41,10 +41,10 @@ async function loadReleases(checkout: string): Promise<Releases> {
     if (running instanceof VirtualProcess) return running;
     throw new Error('a program runs outside of its process');
   });
-  const previous = releaseCheckout('0.4.0');
+  const previous = previousRelease();
   return {
     current: await loadPrograms(checkout, substitutes),
-    ...(previous !== undefined && { '0.4.0': await loadPrograms(previous, substitutes) }),
+    ...(previous !== undefined && { previous: await loadPrograms(previous, substitutes) }),
   };
 }
 
@@ -64,7 +64,7 @@ class VirtualSite implements Site {
 
   constructor(seed: number, releases: Releases) {
     this.releases = releases;
-    this.capabilities = new Set(releases['0.4.0'] === undefined ? [] : ['0.4.0']);
+    this.capabilities = new Set(releases.previous === undefined ? [] : ['previous']);
     this.scheduler = new Scheduler(seed);
     const { world } = this.scheduler;
     this.ports = new PortTable(this.scheduler);
