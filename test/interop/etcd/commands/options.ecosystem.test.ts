@@ -11,9 +11,6 @@ import { OPTIONS } from '../../../../src/config/options.js';
 import { certificateComplaint, tell } from '../../../doubles/told-server.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../../harness/oracles.js';
 import { type Answer, STARTS, surroundings, type Telling, tellProgram } from '../told-etcd.js';
-import { SCALING_OPTIONS } from '../../../../src/config/options-scaling.js';
-import { BACKUP_OPTIONS } from '../../../../src/config/options-backup.js';
-import { LOGIN_OPTIONS } from '../../../../src/config/options-logins.js';
 import { readDifferences } from '../../../../tools/differential/accepted.js';
 
 const oracles = findOracles();
@@ -106,11 +103,9 @@ async function decisionOf({ args, env, yaml }: Telling): Promise<Answer> {
 function explanationOf({ option, yaml }: Row, ours: Answer, theirs: Answer): string | undefined {
   const isRefused = ours.words === `--${option.name} has no effect in this version; remove it`;
   if (isRefused && option.isUnsupported) return 'O1';
-  if (['unsafe-no-lock', 'value-cache-bytes'].includes(option.name)) return 'O2';
   // A panic, with the same words.
   const cause = ours.words.replace(/^unexpected error setting up cors: /, '');
   if (theirs.code === 2 && ours.code === 1 && theirs.words.endsWith(cause)) return 'O3';
-  if (option.name.startsWith('auto-defrag-')) return 'O2';
   if (yaml === undefined) return undefined;
   if (option.type === 'duration' && / cannot unmarshal string /.test(theirs.words)) return 'O4';
   if (option.name.endsWith('-crl-file') && theirs === STARTS) return 'O5';
@@ -136,23 +131,7 @@ function describe({ text }: Row, ours: Answer, theirs: Answer): string {
 }
 
 test('mistakes are told as the real etcd tells them', options, async () => {
-  // Go etcd has none of these flags (O2); logins.test.ts covers them.
-  const shared = OPTIONS.filter(
-    (option) =>
-      !['certs-dir', 'advertise-address'].includes(option.name) &&
-      ![
-        'auto-reclaim',
-        'auto-repair',
-        'page-checksums',
-        'restore-check',
-        'scrub-interval',
-      ].includes(option.name) &&
-      !['traffic-accounting', 'turn-clients-away'].includes(option.name) &&
-      ![...LOGIN_OPTIONS, ...SCALING_OPTIONS, ...BACKUP_OPTIONS].includes(option) &&
-      !['discard-v2-keys', 'discovery', 'enable-v2', 'fast-failover', 'snapshot-interval'].includes(
-        option.name,
-      ),
-  );
+  const shared = OPTIONS.filter((option) => !option.isExtension);
   const rows = [...togetherRows(), ...shared.flatMap(rowsOf)];
   const wrong: string[] = [];
   const explained = new Map<string, number>();
@@ -167,7 +146,7 @@ test('mistakes are told as the real etcd tells them', options, async () => {
     else explained.set(id, (explained.get(id) ?? 0) + 1);
   });
   assert.equal(wrong.length, 0, wrong.join('\n'));
-  for (const id of ['O1', 'O2', 'O3', 'O4', 'O5', 'O6']) {
+  for (const id of ['O1', 'O3', 'O4', 'O5', 'O6']) {
     assert.ok(explained.has(id), `${id} does not occur any more`);
     assert.ok(DIFFERENCES.includes(id), `test/interop/differences.yaml has no row ${id}`);
   }
@@ -190,4 +169,14 @@ test('no flag of the real etcd is missing', options, () => {
   // It lists this one, and does not know it.
   const missing = theirs.filter((name) => !ours.has(name));
   assert.deepEqual(missing, ['discovery-proxy']);
+});
+
+test('Go etcd has no flag that is declared as an extension', options, async () => {
+  const extensions = OPTIONS.filter((option) => option.isExtension);
+  assert.notEqual(extensions.length, 0);
+  await forEachAtOnce(extensions, async ({ name }) => {
+    const args = [`--${name}=1`, '--version'];
+    const { words } = await tellProgram(REAL_ETCD, { args, env: {}, yaml: undefined });
+    assert.equal(words, `flag provided but not defined: -${name}`);
+  });
 });
