@@ -5,6 +5,7 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+  workflow_dispatch:
   schedule:
     - cron: '17 3 * * 1'
 
@@ -13,16 +14,27 @@ permissions:
 
 jobs:
   test:
+    name: .ci/run ${{ matrix.tier }}
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: ['', ecosystem, deep]
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     # .ci/run installs Debian packages as root, and tests create namespaces and mount file systems.
     container:
       image: node:20-bookworm
-      options: --privileged --init --shm-size=2g
+      # Tests set memory limits, and the root of a private cgroup namespace delegates no controller.
+      options: --privileged --init --shm-size=2g --cgroupns=host
+      # The WAL uses direct writes on the runner's ext4, but not on the container's overlayfs.
+      volumes:
+        - /tmp
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The drill builds the previous release from the history.
+          fetch-depth: 0
       - uses: actions/setup-go@v6
         with:
           go-version-file: interop/go.mod
@@ -36,9 +48,39 @@ jobs:
       - name: Draw a new seed
         if: github.event_name == 'schedule'
         run: echo "SEED=$(shuf -i 2-999000000 -n 1)" >> "$GITHUB_ENV"
-      - run: .ci/run
-        env:
-          CI_FULL: ${{ github.event_name == 'schedule' || github.ref_type == 'tag' }}
+      - run: .ci/run ${{ matrix.tier }}
+
+  platforms:
+    name: npm test on ${{ matrix.runner }}
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm test
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      # The bundled libraries are development dependencies, so none are omitted.
+      - run: npm audit
 
   search:
     if: github.event_name == 'schedule'

@@ -7,12 +7,16 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { createBorder } from './border.js';
 import { NodeDisk } from './node-disk.js';
 
+const isExt4OrXfs = (path: string) => [0xef53, 0x58465342].includes(fs.statfsSync(path).type);
+/** The temporary directory is often on tmpfs, or on a container's overlayfs. */
+const parent = [tmpdir(), fileURLToPath(new URL('../../..', import.meta.url))].find(isExt4OrXfs);
 const skip =
-  (process.platform !== 'linux' || ![0xef53, 0x58465342].includes(fs.statfsSync(tmpdir()).type)) &&
-  'the temporary directory is not on ext4 or XFS';
+  (process.platform !== 'linux' || parent === undefined) &&
+  'needs Linux, with the temporary directory or the checkout on ext4 or XFS';
 
 function isDirect(fd: number): boolean {
   const flags = /^flags:\s+(\d+)/m.exec(fs.readFileSync(`/proc/self/fdinfo/${fd}`, 'latin1'));
@@ -23,7 +27,7 @@ function isDirect(fd: number): boolean {
 
 /** Writes random bytes, checks that they read back, and returns the kind of each system call. */
 async function write(t: TestContext, ranges: number[][], firstCallBytes = Infinity) {
-  const root = fs.mkdtempSync(join(tmpdir(), 'etcd-ts-direct-'));
+  const root = fs.mkdtempSync(join(parent, 'etcd-ts-direct-'));
   const calls: string[] = [];
   const realWrite = fs.write;
   t.mock.method(fs, 'write', (fd, bytes, offset, length, position, done) => {

@@ -8,15 +8,36 @@ import { parse } from 'yaml';
 import { findCondaProgram } from '../../harness/conda-programs.js';
 import { MANIFEST, run } from '../../harness/installed-package.js';
 import { ROOT } from '../../harness/oracles.js';
+import { requireTool } from '../../harness/required-tools.js';
 
 const actionlint = findCondaProgram('actionlint', 'actionlint=1.7.12');
-const skip = actionlint === undefined && process.env.TEST_STRICT !== 'true' && 'no actionlint';
+const skip = requireTool('actionlint', actionlint !== undefined);
 const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 
 test('actionlint accepts the workflows', { skip }, () => {
   const folder = join(ROOT, '.github', 'workflows');
   assert.deepEqual(readdirSync(folder), ['ci.yml', 'release.yml']);
   assert.equal(run(actionlint, readdirSync(folder), folder), '');
+});
+
+test('a release waits for every tier, the other platforms and the audit', () => {
+  const { test: tiers, platforms, audit } = parse(read('.github/workflows/ci.yml')).jobs;
+  assert.deepEqual(tiers.strategy.matrix, { tier: ['', 'ecosystem', 'deep'] });
+  assert.match(tiers.steps.at(-1).run, /^\.ci\/run .*matrix\.tier/);
+  assert.match(platforms.strategy.matrix.runner.join(), /macos.*-arm/);
+  assert.equal(platforms.steps.at(-1).run, 'npm test');
+  assert.equal(audit.steps.at(-1).run, 'npm audit');
+  for (const job of [tiers, platforms, audit]) assert.equal(job.if, undefined);
+  const release = parse(read('.github/workflows/release.yml')).jobs;
+  assert.equal(release.test.uses, './.github/workflows/ci.yml');
+  assert.ok(release.publish.needs.includes('test'));
+});
+
+test('the container has the git history, a memory cgroup and a disk for /tmp', () => {
+  const { container, steps } = parse(read('.github/workflows/ci.yml')).jobs.test;
+  assert.equal(steps[0].with['fetch-depth'], 0);
+  assert.match(container.options, /--privileged .*--cgroupns=host/);
+  assert.deepEqual(container.volumes, ['/tmp']);
 });
 
 test('each dependency update has its manifest', () => {
