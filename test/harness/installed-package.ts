@@ -12,6 +12,8 @@ import { buildAlone, ROOT } from './oracles.js';
 
 const TIMEOUT_MS = 400_000;
 export const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+export const BUN = `@oven/bun-linux-${process.arch === 'x64' ? 'x64-baseline' : 'aarch64'}`;
+export const BUN_VERSION = '1.4.5';
 
 /** Returns the standard output of a command that must succeed. */
 export function run(command: string, args: readonly string[], cwd: string): string {

@@ -1,9 +1,9 @@
 // The launchers in bin/, `npm start` and `npm run cluster`: portability, signals and terminal output.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -66,6 +66,27 @@ test('a launcher that is copied alone names the command that builds an executabl
   for (const [name, argument] of Object.entries(VERSION_ARGUMENTS)) {
     cpSync(join(ROOT, 'bin', name), join(folder, name));
     assert.throws(() => run(join(folder, name), [argument], folder), /npm run release/);
+  }
+});
+
+test('an unbuilt installation says what to run', (t) => {
+  const folder = realpathSync(temporaryFolder(t, 'unbuilt'));
+  for (const [place, advice] of [
+    ['clone', 'Run "npm run prepare"'],
+    ['node_modules/etcd-ts', 'Install a tarball'],
+  ]) {
+    const root = join(folder, place);
+    cpSync(join(ROOT, 'bin'), join(root, 'bin'), { recursive: true });
+    for (const [name, argument] of [...Object.entries(VERSION_ARGUMENTS), ['etcd', 'gateway']]) {
+      const { status, stderr } = spawnSync(join(root, 'bin', name), [argument], {
+        encoding: 'utf8',
+      });
+      assert.equal(status, 1);
+      assert.ok(
+        stderr.startsWith(`${name}: etcd-ts in ${root} has not been built. ${advice}`),
+        stderr,
+      );
+    }
   }
 });
 

@@ -6,13 +6,19 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startServer } from '../../harness/built-server.js';
-import { emptyProject, npmInstall, run, tarball } from '../../harness/installed-package.js';
+import {
+  BUN,
+  BUN_VERSION,
+  emptyProject,
+  npmInstall,
+  run,
+  tarball,
+} from '../../harness/installed-package.js';
 import { ROOT } from '../../harness/oracles.js';
 
-const BUN = `@oven/bun-linux-${process.arch === 'x64' ? 'x64-baseline' : 'aarch64'}`;
 const DENO = `@deno/linux-${process.arch}-glibc`;
 const TOOLS = [
-  ...[`${BUN}@1.4.5`, `${DENO}@2.9.6`, 'vitest@3.2.7'],
+  ...[`${BUN}@${BUN_VERSION}`, `${DENO}@2.9.6`, 'vitest@3.2.7'],
   ...['jest@29.7.0', 'jest-environment-jsdom@29.7.0', 'webpack@5.114.4'],
 ];
 
@@ -126,7 +132,9 @@ const RUNNERS = [
   },
 ];
 
-test('other runtimes and test runners', { skip: process.platform !== 'linux' }, async (t) => {
+test('other runtimes and test runners', {
+  skip: process.platform !== 'linux' && 'needs Linux',
+}, async (t) => {
   const project = emptyProject(t);
   const modules = join(project, 'node_modules');
   npmInstall(['--ignore-scripts', tarball(), ...TOOLS], project);
