@@ -26,6 +26,7 @@ function nodeNetwork(): NetworkUnderTest {
   leaveSocket(folder, socketPath);
   return {
     network,
+    hasOneLoopbackAddress: process.platform === 'darwin',
     socketPath,
     async until(isDone) {
       const endMs = performance.now() + PATIENCE_MS;

@@ -2,7 +2,7 @@
 // on the loopback interface, the network in memory on virtual time.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { concatBytes, fromLatin1, latin1 } from '../../src/base/bytes.js';
 import type {
   Address,
@@ -25,6 +25,8 @@ export interface NetworkUnderTest {
   readonly network: Network;
   /** A path for a unix socket; something stale may lie there. */
   readonly socketPath: string;
+  /** As on macOS. */
+  readonly hasOneLoopbackAddress?: boolean;
   /** Runs the world until `isDone` says true; fails if it never will. */
   until(isDone: () => boolean): Promise<void>;
   dispose(): void;
@@ -124,11 +126,11 @@ export function networkContract(
   make: () => NetworkUnderTest,
   options: NetworkContractOptions = { hasTls: true },
 ): void {
-  const contract = (what: string, run: (under: NetworkUnderTest) => Promise<void>) => {
-    test(`network (${name}): ${what}`, { timeout: 20_000 }, async () => {
+  const contract: Contract = (what, run) => {
+    test(`network (${name}): ${what}`, { timeout: 20_000 }, async (t) => {
       const under = make();
       try {
-        await run(under);
+        await run(under, t);
       } finally {
         under.dispose();
       }
@@ -140,7 +142,10 @@ export function networkContract(
   if (options.hasTls) securing(contract);
 }
 
-type Contract = (what: string, run: (under: NetworkUnderTest) => Promise<void>) => void;
+type Contract = (
+  what: string,
+  run: (under: NetworkUnderTest, t: TestContext) => Promise<void>,
+) => void;
 
 function openingAndClosing(contract: Contract): void {
   contract('port 0 gives a real port, and both ends know their addresses', async (under) => {
@@ -151,7 +156,8 @@ function openingAndClosing(contract: Contract): void {
     assert.deepEqual(server.connection.remote, client.connection.local);
   });
 
-  contract('a connection comes from the address that it is told to', async (under) => {
+  contract('a connection comes from the address that it is told to', async (under, t) => {
+    if (under.hasOneLoopbackAddress) return t.skip('needs the loopback address 127.0.0.2');
     const accepted: Connection[] = [];
     const { address } = await listen(under, ANY_PORT, (connection) => accepted.push(connection));
     under.network.connect(address, { timeoutMs: 5000, localHost: '127.0.0.2' }, () => undefined);

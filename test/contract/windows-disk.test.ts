@@ -16,6 +16,8 @@ if (process.platform === 'linux') {
   await import('../doubles/foreign-platform.js');
 }
 
+const skip = process.platform !== 'win32' && 'needs Windows, or Linux to inject its rules';
+
 function setUp(t: TestContext) {
   const disk = new WindowsDisk(createBorder(assert.ifError));
   t.after(() => new Promise<void>((resolve) => disk.close(resolve)));
@@ -72,7 +74,9 @@ test('after a failed rename, writes still reach the target', async (t) => {
   assert.deepEqual(fs.readdirSync(folder), ['db']);
 });
 
-test('the lock yields to a foreign handle, survives a replacement and ends with the file', async (t) => {
+test('the lock yields to a foreign handle, survives a replacement and ends with the file', {
+  skip,
+}, async (t) => {
   const { disk, folder, path, old, next, replace } = setUp(t);
   const probe = () => fs.writeFileSync(join(folder, '.touch'), Buffer.alloc(0));
   const foreign = fs.openSync(path, 'r');

@@ -2,6 +2,7 @@
 // revokes them.
 
 import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -33,7 +34,7 @@ default_crl_days = 30
 copy_extensions = copy
 policy = any
 new_certs_dir = .
-rand_serial = yes
+serial = serial
 unique_subject = no
 [any]
 commonName = optional
@@ -52,6 +53,8 @@ export class Authority {
     for (const [name, text] of [
       ['ca.cnf', CONFIG],
       ['index.txt', ''],
+      // LibreSSL, the openssl of macOS, has no rand_serial.
+      ['serial', `01${randomBytes(16).toString('hex')}\n`],
       ['crlnumber', '01\n'],
     ] as const) {
       writeFileSync(join(folder, name), text);

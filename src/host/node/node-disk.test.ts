@@ -35,7 +35,7 @@ function flagsOf(fd: number): number {
 
 test(
   'O_DSYNC is on the descriptor when asked for',
-  { skip: !existsSync('/proc/self/fdinfo') },
+  { skip: !existsSync('/proc/self/fdinfo') && 'needs /proc' },
   withDisk((disk, root) => {
     for (const dsync of [true, false]) {
       const file = disk.open(join(root, 'f'), { mode: 'create', dsync });
@@ -91,7 +91,7 @@ test(
 
 test(
   'a full device is an error of the write',
-  { skip: !existsSync('/dev/full') },
+  { skip: !existsSync('/dev/full') && 'needs /dev/full' },
   withDisk(async (disk) => {
     const file = disk.open('/dev/full', { mode: 'read-write' });
     const error = await new Promise<DiskError | undefined>((heard) => {

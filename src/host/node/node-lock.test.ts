@@ -37,6 +37,12 @@ function tryLock(path: string): LockResult {
   return result;
 }
 
+/** Returns the exit status, which is 1 if the lock is held. macOS has perl, but no flock program. */
+function lockInOtherProgram(path: string): number | null {
+  const script = 'open(my $db, "<", shift) or exit 2; exit(flock($db, LOCK_EX | LOCK_NB) ? 0 : 1)';
+  return spawnSync('perl', ['-MFcntl=:flock', '-e', script, path]).status;
+}
+
 test('another process is kept out, and kill -9 frees the lock', () =>
   withDb(async (path) => {
     const child = spawn(process.execPath, ['--input-type=module', '-e', HOLDER, path], {
@@ -58,10 +64,9 @@ test('our lock keeps out the flock that other programs take', () =>
     const fd = openSync(path, 'r+');
     assert.equal(lockDescriptorNow(fd, path), 'locked');
     // A child started later inherits nothing that would keep the lock alive.
-    const other = spawnSync('flock', ['-n', '-x', path, 'true']);
-    assert.equal(other.status, 1);
+    assert.equal(lockInOtherProgram(path), 1);
     closeSync(fd);
-    assert.equal(spawnSync('flock', ['-n', '-x', path, 'true']).status, 0);
+    assert.equal(lockInOtherProgram(path), 0);
   }));
 
 const MISSING = { command: 'no-such-program', args: [] };

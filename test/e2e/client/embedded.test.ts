@@ -145,7 +145,7 @@ test('many lives leave nothing behind, refused ones neither', async (t) => {
       collect();
     }
     const { heapUsed, external } = process.memoryUsage();
-    const open = readdirSync('/proc/self/fd').length;
+    const open = readdirSync('/dev/fd').length;
     return { open, resources: process.getActiveResourcesInfo().sort(), bytes: heapUsed + external };
   };
   for (let life = 0; life < 10; life++) await live(life);

@@ -5,7 +5,9 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { startServer } from '../../harness/built-server.js';
 
-test('pgrep, pidof and ps find etcd', { skip: process.platform !== 'linux' }, async (t) => {
+test('pgrep, pidof and ps find etcd', {
+  skip: process.platform !== 'linux' && 'needs Linux',
+}, async (t) => {
   const { pid } = await startServer(t);
   const output = (command: string): string =>
     spawnSync('sh', ['-c', command], { encoding: 'utf8' }).stdout;
