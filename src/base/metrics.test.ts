@@ -121,3 +121,15 @@ test('a name has one owner, and labels their order', () => {
   assert.throws(() => registry.gauge('a_total', 'Another.'), /registered only once/);
   assert.throws(() => registry.gauges('b', 'B.', ['b', 'a']), /in their order/);
 });
+
+test('a diagnostic family is on both pages, and each page samples it again', () => {
+  const registry = new Registry();
+  let reads = 0;
+  const read = registry.diagnostic.perPage(() => ++reads);
+  registry.diagnostic.sampled('gauge', 'a', '', read);
+  registry.gauge('b', '');
+  const samples = (one: Registry) => one.page().replace(/^#.*\n/gm, '');
+  assert.equal(samples(registry), 'a 1\nb 0\n');
+  assert.equal(samples(registry.diagnostic), 'a 2\n');
+  assert.equal(samples(registry), 'a 3\nb 0\n');
+});

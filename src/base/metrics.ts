@@ -162,6 +162,22 @@ export class Registry {
   private readonly listed = new Map<string, Listed>();
   private sorted: readonly Listed[] | undefined;
   private pagesCount = 0;
+  private readonly parent: Registry | undefined;
+  private subset: Registry | undefined;
+
+  /** Every family is also registered with `parent`. */
+  constructor(parent?: Registry) {
+    this.parent = parent;
+  }
+
+  /**
+   * The subset in which to declare a family that the console's health checks read. A member also
+   * serves these families on its peer port, without authentication.
+   */
+  get diagnostic(): Registry {
+    this.subset ??= new Registry(this);
+    return this.subset;
+  }
 
   counter(name: string, help: string): Scalar {
     return this.scalar('counter', name, help);
@@ -183,6 +199,7 @@ export class Registry {
 
   /** What several families are sampled from: read once for each page. */
   perPage<Value>(read: () => Value): () => Value {
+    if (this.parent !== undefined) return this.parent.perPage(read);
     let known: { readonly page: number; readonly value: Value } | undefined;
     return () => {
       if (known?.page !== this.pagesCount) known = { page: this.pagesCount, value: read() };
@@ -259,7 +276,7 @@ export class Registry {
   /** The whole page, or the families that match `names`; those without a series are left out. */
   page(names?: RegExp): string {
     this.families();
-    this.pagesCount += 1;
+    (this.parent ?? this).pagesCount += 1;
     let text = '';
     for (const { name, type, help, lines } of this.sorted ?? []) {
       if (names?.test(name) === false) continue;
@@ -298,6 +315,7 @@ export class Registry {
 
   private add(family: Listed): void {
     assert(!this.listed.has(family.name), 'a metric family must be registered only once');
+    this.parent?.add(family);
     this.listed.set(family.name, family);
     this.sorted = undefined;
   }

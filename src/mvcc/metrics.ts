@@ -77,7 +77,7 @@ function compactionMetrics(registry: Registry) {
       'etcd_debugging_mvcc_db_compaction_keys_total',
       'Total number of db keys compacted.',
     ),
-    lastCompaction: registry.gauge(
+    lastCompaction: registry.diagnostic.gauge(
       'etcd_debugging_mvcc_db_compaction_last',
       'The unix time of the last db compaction. Resets to 0 on start.',
     ),

@@ -20,7 +20,7 @@ export function storageMetrics(registry: Registry) {
     ...logMetrics(registry),
     ...databaseMetrics(registry),
     ...snapshotMetrics(registry),
-    repairs: registry.gauge(
+    repairs: registry.diagnostic.gauge(
       'etcd_disk_repairs',
       'Repairs whose damaged files were in the data directory when the member started.',
     ),
@@ -29,7 +29,7 @@ export function storageMetrics(registry: Registry) {
 
 function logMetrics(registry: Registry) {
   return {
-    walSync: registry.histogram(
+    walSync: registry.diagnostic.histogram(
       'etcd_disk_wal_fsync_duration_seconds',
       'The latency distributions of fsync called by WAL.',
       DISK_SECONDS,
@@ -48,7 +48,7 @@ function logMetrics(registry: Registry) {
 
 function databaseMetrics(registry: Registry) {
   return {
-    commit: registry.histogram(
+    commit: registry.diagnostic.histogram(
       'etcd_disk_backend_commit_duration_seconds',
       'The latency distributions of commit called by backend.',
       DISK_SECONDS,

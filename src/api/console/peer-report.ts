@@ -18,9 +18,6 @@ const CONSOLE_REPORT_CACHE_MS = 250;
 
 export const PEER_STATUS_PATH = '/members/console/status';
 
-const DIAGNOSED_METRICS =
-  /^etcd_backup_|^etcd_server_(certificate_\w+|revoked_certificates|trust_file_error|failover_last_\w+|reclaim_\w+|foreign_peer\w*|peer_url_mismatch|release|storage_stalled|wal_lag_entries)$|^etcd_disk_(wal_fsync_|backend_commit_|scrub_|repairs)|mvcc_(\w+_revision|keys_total|db_compaction_last)$|^process_start_time|^nodejs_(eventloop|main_thread)_\w+_total$/;
-
 type Probe = Pick<MemberReport, 'isReachable' | 'error' | 'status'>;
 
 export function localStatus(server: ConsoleServer): MemberStatus {
@@ -38,7 +35,7 @@ export function localStatus(server: ConsoleServer): MemberStatus {
     dbSizeQuota: server.quotaBytesShown,
     isReadReplica: server.replica !== undefined && membership.isLocalLearner(),
     memberIds: membership.members().map(({ id }) => String(id)),
-    metrics: server.metrics.registry.page(DIAGNOSED_METRICS).replace(/^#.*\n/gm, ''),
+    metrics: server.metrics.registry.diagnostic.page().replace(/^#.*\n/gm, ''),
   };
 }
 

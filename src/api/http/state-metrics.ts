@@ -33,7 +33,7 @@ function sampleMember(registry: Registry, server: MetricsView): void {
       ['server_version'],
     )
     .of(versionText(SERVER_VERSION)).value = 1;
-  registry
+  registry.diagnostic
     .gauges('etcd_server_release', "1 for the 'release' label with the running etcd-ts release.", [
       'release',
     ])
@@ -61,7 +61,7 @@ function sampleMember(registry: Registry, server: MetricsView): void {
   );
   const { replica } = server;
   if (replica !== undefined) {
-    registry.sampled(
+    registry.diagnostic.sampled(
       'gauge',
       'etcd_server_read_replica_lag_seconds',
       'Upper bound on the age of the data on this read replica.',
@@ -181,19 +181,19 @@ function sampleWatchers(registry: Registry, server: MetricsView): void {
 }
 
 function sampleStore(registry: Registry, server: MetricsView): void {
-  registry.sampled(
+  registry.diagnostic.sampled(
     'gauge',
     'etcd_debugging_mvcc_keys_total',
     'Total number of keys.',
     () => server.state.store.keysCount,
   );
-  registry.sampled(
+  registry.diagnostic.sampled(
     'gauge',
     'etcd_debugging_mvcc_current_revision',
     'The current revision of store.',
     () => server.state.store.currentRevision,
   );
-  registry.sampled(
+  registry.diagnostic.sampled(
     'gauge',
     'etcd_debugging_mvcc_compact_revision',
     'The revision of the last compaction in store.',

@@ -72,7 +72,7 @@ function sampleUse(registry: Registry): void {
     process.memoryUsage.rss(),
   );
   const startSeconds = Date.now() / 1000 - process.uptime();
-  registry.sampled(
+  registry.diagnostic.sampled(
     'gauge',
     'process_start_time_seconds',
     'Start time of the process since unix epoch in seconds.',
@@ -172,13 +172,13 @@ function measureLateness(registry: Registry): void {
 
 function sampleMainThread(registry: Registry, isLinux: boolean): void {
   const loop = registry.perPage(() => performance.eventLoopUtilization());
-  registry.sampled(
+  registry.diagnostic.sampled(
     'counter',
     'nodejs_eventloop_active_seconds_total',
     'Time that the main thread was not waiting for events, in seconds.',
     () => loop().active / 1000,
   );
-  registry.sampled(
+  registry.diagnostic.sampled(
     'counter',
     'nodejs_eventloop_idle_seconds_total',
     'Time that the main thread waited for events, in seconds.',
@@ -186,7 +186,7 @@ function sampleMainThread(registry: Registry, isLinux: boolean): void {
   );
   const stat = `task/${process.pid}/stat`;
   if (!isLinux || !existsSync(`/proc/self/${stat}`)) return;
-  registry.sampled(
+  registry.diagnostic.sampled(
     'counter',
     'nodejs_main_thread_cpu_seconds_total',
     'User and system CPU time of the main thread, in seconds.',

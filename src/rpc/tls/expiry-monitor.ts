@@ -81,25 +81,30 @@ export class ExpiryMonitor {
       return this.sides;
     });
     for (const [field, name, help] of METRICS) {
-      registry.sampledGauges(name, help, ['flag', 'kind'], (family) => {
+      registry.diagnostic.sampledGauges(name, help, ['flag', 'kind'], (family) => {
         for (const { prefix, expiries } of read())
           for (const one of expiries) family.of(prefix + one.flag, one.kind).value = one[field];
       });
     }
     const crlFlag = (prefix: string): string => `${prefix || 'client-'}crl-file`;
     for (const [field, name, help] of CRL_METRICS) {
-      registry.sampledGauges(name, help, ['flag'], (family) => {
+      registry.diagnostic.sampledGauges(name, help, ['flag'], (family) => {
         for (const { prefix, trust } of read())
           if (trust !== undefined) family.of(crlFlag(prefix)).value = trust[field];
       });
     }
-    registry.sampledGauges('etcd_server_trust_file_error', ERROR_HELP, ['flag'], (family) => {
-      for (const { prefix, trust } of read()) {
-        if (trust === undefined) continue;
-        family.of(`${prefix}trusted-ca-file`).value = Number(trust.hasCaError);
-        family.of(crlFlag(prefix)).value = Number(trust.hasCrlError);
-      }
-    });
+    registry.diagnostic.sampledGauges(
+      'etcd_server_trust_file_error',
+      ERROR_HELP,
+      ['flag'],
+      (family) => {
+        for (const { prefix, trust } of read()) {
+          if (trust === undefined) continue;
+          family.of(`${prefix}trusted-ca-file`).value = Number(trust.hasCaError);
+          family.of(crlFlag(prefix)).value = Number(trust.hasCrlError);
+        }
+      },
+    );
   }
 
   start(): void {

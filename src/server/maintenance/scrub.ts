@@ -29,12 +29,15 @@ export function scrubMetrics(
   registry: Registry,
 ): Record<'lastPass' | 'readBytes' | 'interval', Value> {
   return {
-    lastPass: registry.gauge(
+    lastPass: registry.diagnostic.gauge(
       'etcd_disk_scrub_last_success_timestamp_seconds',
       'When the last scrub of the database and the WAL ended without damage; 0 before the first.',
     ),
-    readBytes: registry.counter('etcd_disk_scrub_bytes_total', 'Bytes that scrubs have read.'),
-    interval: registry.gauge(
+    readBytes: registry.diagnostic.counter(
+      'etcd_disk_scrub_bytes_total',
+      'Bytes that scrubs have read.',
+    ),
+    interval: registry.diagnostic.gauge(
       'etcd_disk_scrub_interval_seconds',
       'The pause between two scrubs; 0 if they are off.',
     ),

@@ -20,7 +20,7 @@ export type BackupMetrics = Readonly<
   Record<ScalarName, Scalar> & Record<'restorableInfo' | 'held' | 'lastLoss', Family<Scalar>>
 >;
 
-export function backupMetrics(registry: Registry): BackupMetrics {
+export function backupMetrics({ diagnostic: registry }: Registry): BackupMetrics {
   return {
     active: registry.gauge('etcd_backup_active', 'Whether this member uploads to --backup-url.'),
     lag: registry.gauge(

@@ -55,17 +55,17 @@ function consensusMetrics(registry: Registry) {
       'etcd_server_leader_changes_seen_total',
       'The number of leader changes seen.',
     ),
-    foreignPeer: registry.gauges(
+    foreignPeer: registry.diagnostic.gauges(
       'etcd_server_foreign_peer',
       '1 while a member of another history with the same cluster ID is in contact.',
       ['Remote'],
     ),
-    foreignPeerRevision: registry.gauges(
+    foreignPeerRevision: registry.diagnostic.gauges(
       'etcd_server_foreign_peer_revision',
       'The revision of that member, or 0 if it is unknown.',
       ['Remote'],
     ),
-    peerUrlMismatch: registry.gauges(
+    peerUrlMismatch: registry.diagnostic.gauges(
       'etcd_server_peer_url_mismatch',
       '1 while the peer URLs that the cluster has stored for this member differ from its flags.',
       ['configured', 'stored', 'stored_is_reachable'],
@@ -75,17 +75,17 @@ function consensusMetrics(registry: Registry) {
       'Automatic actions that hid a failed process, disk or link from clients.',
       ['action'],
     ),
-    lastFailoverAction: registry.gauges(
+    lastFailoverAction: registry.diagnostic.gauges(
       'etcd_server_failover_last_action_timestamp_seconds',
       'Unix time of the last such action.',
       ['action'],
     ),
-    storageStalled: registry.gauges(
+    storageStalled: registry.diagnostic.gauges(
       'etcd_server_storage_stalled',
       '1 while the wal or the database of this member hangs, or cannot keep up with the log.',
       ['part'],
     ),
-    walLag: registry.gauge(
+    walLag: registry.diagnostic.gauge(
       'etcd_server_wal_lag_entries',
       'Committed entries that this member has received, but not yet synced to its own WAL.',
     ),
@@ -148,12 +148,12 @@ function memberMetrics(registry: Registry) {
       'etcd_server_snapshot_apply_in_progress_total',
       '1 if the server is applying the incoming snapshot. 0 if none.',
     ),
-    reclaimActions: registry.counters(
+    reclaimActions: registry.diagnostic.counters(
       'etcd_server_reclaim_actions_total',
       'Actions of --auto-reclaim: compaction, defragmentation or write-delay.',
       ['action'],
     ),
-    reclaimObstacle: registry.gauges(
+    reclaimObstacle: registry.diagnostic.gauges(
       'etcd_server_reclaim_obstacle',
       '1 if live-data, pinned, disk-full, write-rate or leader has hindered --auto-reclaim in the last 30 s.',
       ['reason'],
