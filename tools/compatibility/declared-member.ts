@@ -22,6 +22,7 @@ import type { Server } from '../../src/server/server.js';
 
 interface DeclaredMember {
   readonly families: readonly FamilyFacts[];
+  readonly diagnosticFamilies: readonly FamilyFacts[];
   /** `/etcdserverpb.KV/Range` */
   readonly methods: readonly string[];
   /** By port; a path that ends with a slash stands for all below it. */
@@ -60,6 +61,7 @@ export function declaredMember(): DeclaredMember {
   host.close();
   return {
     families: registry.families(),
+    diagnosticFamilies: registry.diagnostic.families(),
     methods: [...methods.paths()],
     paths: {
       client: client.paths(),

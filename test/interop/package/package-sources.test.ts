@@ -48,7 +48,7 @@ function unbuiltClone(t: TestContext): string {
 
 /** Puts a package's programs first on the PATH until the test ends, with a Node that npm 12 supports. */
 async function usePackageManager(t: TestContext, spec: string, bin = '.bin'): Promise<void> {
-  const nodes = await import(pathToFileURL(join(ROOT, 'tools/nodes.mjs')).href);
+  const nodes = await import(pathToFileURL(join(ROOT, 'tools/testing/nodes.mjs')).href);
   assert.ok(await nodes.installNodes([nodes.RELEASE_VERSION]));
   const folder = emptyProject(t);
   npmInstall([spec], folder);

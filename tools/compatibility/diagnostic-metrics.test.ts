@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { declaredMember } from '../../tools/declared-member.js';
-import { ROOT } from '../harness/oracles.js';
+import { declaredMember } from './declared-member.js';
+import { ROOT } from '../../test/harness/oracles.js';
 
 /** Doctor reads these only in place of a member's status, which the console always has. */
 const STATUS_FALLBACKS = ['etcd_debugging_server_alarms', 'etcd_server_version'];
