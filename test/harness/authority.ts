@@ -20,7 +20,9 @@ export interface KeptPair {
   readonly key: string;
 }
 
-const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
+/** By default, LibreSSL writes the curve's parameters instead of its name, which TLS rejects. */
+const CURVE = ['-pkeyopt', 'ec_paramgen_curve:P-256', '-pkeyopt', 'ec_param_enc:named_curve'];
+const NEW_KEY = ['-newkey', 'ec', ...CURVE, '-nodes'];
 const OLD_START = ['-startdate', '20200101000000Z'];
 const PAST = [...OLD_START, '-enddate', '20200102000000Z'];
 const CONFIG = `[ca]

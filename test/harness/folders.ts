@@ -1,13 +1,14 @@
 // Temporary folders of interop tests: made under the system's own, removed with the test.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 
 /** A fresh folder that lives as long as the test. KEEP_FOLDERS leaves it for a look inside. */
 export function temporaryFolder(t: TestContext, name: string): string {
-  const folder = mkdtempSync(join(tmpdir(), `etcd-interop-${name}-`));
+  // On macOS the path has a symbolic link, which a process's working directory does not show.
+  const folder = mkdtempSync(join(realpathSync(tmpdir()), `etcd-interop-${name}-`));
   const remove = (): void => {
     // Processes of a program that was killed may still write for a moment.
     const options = { recursive: true, force: true, maxRetries: 10 };

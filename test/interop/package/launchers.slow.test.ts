@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -70,7 +70,7 @@ test('a launcher that is copied alone names the command that builds an executabl
 });
 
 test('an unbuilt installation says what to run', (t) => {
-  const folder = realpathSync(temporaryFolder(t, 'unbuilt'));
+  const folder = temporaryFolder(t, 'unbuilt');
   for (const [place, advice] of [
     ['clone', 'Run "npm run prepare"'],
     ['node_modules/etcd-ts', 'Install a tarball'],
