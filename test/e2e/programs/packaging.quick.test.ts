@@ -18,7 +18,7 @@ test('the unit', { skip: requireTool('systemd-analyze') }, (t) => {
   const text = readFileSync(join(PACKAGING, 'etcd.service'), 'utf8');
   assert.match(text, /^ExecStart=\/usr\/local\/bin\/etcd /m);
   // It must be there to be verified.
-  writeFileSync(unit, text.replace('=/usr/local/bin/etcd', `=${OUR_ETCD}`));
+  writeFileSync(unit, text.replace('=/usr/local/bin/etcd', `="${OUR_ETCD}"`));
   const analyze = (...args: readonly string[]): void => {
     const { status, stdout, stderr } = spawnSync('systemd-analyze', args, { encoding: 'utf8' });
     assert.equal(`${status} ${stderr}`, '0 ', stdout);
