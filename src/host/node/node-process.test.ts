@@ -34,7 +34,10 @@ test('the figures of this very process are those of a living one', () => {
   assert.ok(valueOf('nodejs_heap_size_used_bytes') < valueOf('nodejs_heap_size_limit_bytes'));
   const ageSeconds = Date.now() / 1000 - valueOf('process_start_time_seconds');
   assert.ok(ageSeconds > 0 && ageSeconds < 3600, `started ${ageSeconds} s ago`);
-  if (process.platform !== 'linux') return;
+  if (process.platform !== 'linux') {
+    assert.doesNotMatch(registry.page(), /_fds?\b|virtual_memory|process_network|main_thread/);
+    return;
+  }
   assert.ok(valueOf('nodejs_main_thread_cpu_seconds_total') > 0);
   assert.ok(valueOf('process_open_fds') < valueOf('process_max_fds'));
   assert.ok(valueOf('process_resident_memory_bytes') < valueOf('process_virtual_memory_bytes'));

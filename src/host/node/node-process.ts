@@ -48,13 +48,12 @@ export function sampleNodeProcess(registry: Registry): void {
     ...statusIn(isLinux ? read('status') : ''),
   }));
   sampleUse(registry);
-  if (isLinux) {
-    sampleLimits(registry, sample);
-    sampleNetwork(registry);
-  }
+  // Every platform declares the same families. The page omits those that it cannot read from /proc.
+  sampleLimits(registry);
+  sampleNetwork(registry);
   sampleHeap(registry, sample);
   measureLateness(registry);
-  sampleMainThread(registry, isLinux);
+  sampleMainThread(registry);
   measureCollections(registry, sampleGoRuntime(registry, sample));
 }
 
@@ -83,7 +82,7 @@ function sampleUse(registry: Registry): void {
     .of(process.version).value = 1;
 }
 
-function sampleLimits(registry: Registry, sample: () => ProcessSample): void {
+function sampleLimits(registry: Registry): void {
   const limits = registry.perPage(() => read('limits'));
   const limit = (name: string): number =>
     Math.min(softLimit(limits(), name) ?? UNLIMITED, UNLIMITED);
@@ -97,7 +96,7 @@ function sampleLimits(registry: Registry, sample: () => ProcessSample): void {
     'gauge',
     'process_virtual_memory_bytes',
     'Virtual memory size in bytes.',
-    () => sample().virtualBytes,
+    () => statusIn(read('status')).virtualBytes,
   );
   registry.sampled(
     'gauge',
@@ -170,7 +169,7 @@ function measureLateness(registry: Registry): void {
   timer.unref();
 }
 
-function sampleMainThread(registry: Registry, isLinux: boolean): void {
+function sampleMainThread(registry: Registry): void {
   const loop = registry.perPage(() => performance.eventLoopUtilization());
   registry.diagnostic.sampled(
     'counter',
@@ -185,7 +184,6 @@ function sampleMainThread(registry: Registry, isLinux: boolean): void {
     () => loop().idle / 1000,
   );
   const stat = `task/${process.pid}/stat`;
-  if (!isLinux || !existsSync(`/proc/self/${stat}`)) return;
   registry.diagnostic.sampled(
     'counter',
     'nodejs_main_thread_cpu_seconds_total',
