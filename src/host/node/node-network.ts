@@ -42,6 +42,8 @@ import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
 
 /** Connections that the kernel holds until they are accepted. */
 const BACKLOG = 4096;
+/** Without `exclusive`, the workers of `node:cluster` share a port, even port 0. */
+const LISTENING = { backlog: BACKLOG, exclusive: true };
 /** How binding a dual-stack socket fails on a host that has none. */
 const NO_DUAL_STACK = ['EAFNOSUPPORT', 'EPROTONOSUPPORT', 'EADDRNOTAVAIL', 'ENOTSUP', 'EINVAL'];
 const REUSE_PORT_PLATFORMS = ['linux', 'freebsd', 'sunos', 'aix'];
@@ -169,7 +171,7 @@ export class NodeNetwork implements Network {
       const { path } = address;
       server.once('error', fail);
       removeStaleSocket(path, () => {
-        if (this.servers.has(server)) server.listen({ path, backlog: BACKLOG });
+        if (this.servers.has(server)) server.listen({ path, ...LISTENING });
       });
     } else {
       const { host, port } = address;
@@ -195,7 +197,7 @@ export class NodeNetwork implements Network {
       if (canFallBack && this.servers.has(server)) this.bind(server, { hosts: others, port }, fail);
       else fail(error);
     });
-    server.listen({ host: withZoneName(host), port, backlog: BACKLOG, ...this.shared });
+    server.listen({ host: withZoneName(host), port, ...LISTENING, ...this.shared });
   }
 
   connect(address: Address, options: ConnectOptions, done: ConnectDone): void {
