@@ -22,7 +22,7 @@ import type { ClientPort } from './calls/call-port.js';
 import { CONNECTIONS } from './calls/connection-hint.js';
 import { CertsDirectory } from './transport/certs-directory.js';
 import { Connection } from './transport/connection.js';
-import type { Account } from './transport/credentials.js';
+import { type Account, type AccountProvider, asAccountOption } from './transport/account.js';
 import { type Endpoint, parseEndpoint, type TlsOptions } from './calls/endpoint.js';
 import { invalidArgument } from './calls/etcd-error.js';
 import { KeySpace } from './calls/keys.js';
@@ -30,7 +30,6 @@ import { Scope } from './scope.js';
 import { ResponseWatch } from './keyspace/watch.js';
 import { fromUtf8 } from '../base/bytes.js';
 import {
-  asAccount,
   asBoolean,
   asBytes,
   asEndpoints,
@@ -55,6 +54,8 @@ import { memberEndpoints, srvEndpoints } from './transport/endpoint-discovery.js
 import { ProcessHold } from './transport/process-hold.js';
 import { backoffMs } from './calls/transient.js';
 import { sleep } from './calls/waits.js';
+import { conceal } from './calls/printable.js';
+import { SHARES_BYTES } from './calls/ownership.js';
 
 export * from './core-exports.js';
 export type { WatchCreateRequest, WatchResponse, RangeResponse } from '../wire/gen/etcdserverpb.js';
@@ -92,6 +93,7 @@ export type { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
 export type { ClientPort } from './calls/call-port.js';
 export type { Calls, Stream, Unary } from './calls/calls.js';
 export type { Election, Leadership } from './recipes/election.js';
+export type { LeaderOptions } from './recipes/leader-loop.js';
 export type { Endpoint, TlsOptions } from './calls/endpoint.js';
 export type { Lock, LockOptions } from './recipes/lock.js';
 export type { RawField, RawRequest } from './calls/raw-requests.js';
@@ -128,7 +130,7 @@ export interface ClientOptions {
    * mutual TLS and is read again for each new connection. Options in `tls` take precedence.
    */
   readonly certsDir?: string | undefined;
-  readonly account?: Account | undefined;
+  readonly account?: Account | AccountProvider | undefined;
   /** Milliseconds that a usual call may take in all; 10 s if not given. */
   readonly timeoutMs?: number | undefined;
   /** Milliseconds for one attempt to connect; 5 s if not given, and with 0 the 20 s of gRPC. */
@@ -179,7 +181,7 @@ const CLIENT_CHECKS: Checks = {
     return checkOptions(value, TLS_CHECKS, name);
   },
   certsDir: asName,
-  account: asAccount,
+  account: asAccountOption,
   timeoutMs: asNumber,
   connectTimeoutMs: asNumber,
   keepalive: (value, name) => {
@@ -228,6 +230,7 @@ export class Client extends Scope {
       options.timeoutMs ?? CLIENT_TIMEOUT_MS,
       options.monotonicReads,
     );
+    caller.sharesBytes = SHARES_BYTES in Object(given);
     super(caller, new KeySpace(''));
     this.tls = tls;
     this.connection = connection;
@@ -244,6 +247,7 @@ export class Client extends Scope {
     this.alarms = new Alarms(this.rpc.maintenance);
     this.snapshots = new Snapshots(this.rpc.maintenance);
     this.current = endpoints;
+    conceal(this, 'tls', 'connection', 'current');
     if (!(connection instanceof Connection)) return;
     CONNECTIONS.set(this, connection);
     // The loop rejects when the client is closed.

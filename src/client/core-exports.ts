@@ -10,7 +10,16 @@ export type {
 export type { Cache, CacheEvent, DeletedKey } from './keyspace/cache.js';
 export type { RequestOptions } from './calls/calls.js';
 export type { CoreScope } from './core-scope.js';
-export type { Account } from './transport/credentials.js';
+export type { Account, AccountProvider } from './transport/account.js';
+export type { Bytes } from './calls/ownership.js';
+export type {
+  InvalidValue,
+  ParsedCache,
+  ParsedEntry,
+  ParsedEvent,
+  ParseOptions,
+  Unchecked,
+} from './keyspace/parsed-cache.js';
 export {
   type ClientReason,
   type ClientStatus,
@@ -23,6 +32,7 @@ export type { Kv, TtlOptions } from './keyspace/kv.js';
 export type {
   DeleteOptions,
   Deletion,
+  LeaseLike,
   LeaseRef,
   List,
   ListOptions,

@@ -1,13 +1,13 @@
 // The API that the gRPC client and the web client share: keys, watches, caches and leases.
 
 import type { LeaseKeepAliveResponse } from '../wire/gen/etcdserverpb.js';
-import { asReference, asSeconds, checkOptions } from './calls/arguments.js';
+import { asReference, asSeconds, checkOptions, asFunction } from './calls/arguments.js';
 import { Cache } from './keyspace/cache.js';
 import type { Caller, RequestOptions } from './calls/calls.js';
 import { type Key, type Keys, type KeySpace, keyText } from './calls/keys.js';
 import { Kv } from './keyspace/kv.js';
 import { leaseMethods } from '../wire/gen/methods.js';
-import { type LeaseRef, unlessIndex } from './calls/operations.js';
+import { type LeaseLike, unlessIndex } from './calls/operations.js';
 import {
   grantLease,
   keepAliveResponses,
@@ -22,6 +22,7 @@ import {
 } from './keyspace/session.js';
 import { Watch, type WatchOptions } from './keyspace/watch.js';
 import { Printable } from './calls/printable.js';
+import { PARSE_CHECKS, ParsedCache, type ParseOptions } from './keyspace/parsed-cache.js';
 
 export class CoreScope extends Printable {
   protected readonly caller: Caller;
@@ -45,9 +46,17 @@ export class CoreScope extends Printable {
     return new Watch(this.caller, this.space, keys, unlessIndex(options, mapped) ?? {});
   }
 
-  /** A live local copy of the keys. Resolves once it is loaded; the options apply to that load. */
-  async cache(keys: Keys, options?: RequestOptions): Promise<Cache> {
-    return Cache.open(this.caller, this.space, keys, checkOptions(options));
+  /** A live local copy of the keys. Resolves once it is loaded; the request options apply to that load. With `parse`, it has validated values. */
+  cache<Parsed>(keys: Keys, options: ParseOptions<Parsed>): Promise<ParsedCache<Parsed>>;
+  cache(keys: Keys, options?: RequestOptions): Promise<Cache>;
+  async cache(
+    keys: Keys,
+    given?: Partial<ParseOptions<unknown>>,
+  ): Promise<Cache | ParsedCache<unknown>> {
+    const { parse, format, onInvalid, ...options } = checkOptions(given, PARSE_CHECKS);
+    if (format ?? onInvalid) asFunction(parse, 'options.parse');
+    const cache = await Cache.open(this.caller, this.space, keys, options);
+    return parse === undefined ? cache : new ParsedCache(cache, { parse, format, onInvalid });
   }
 
   /** The same API for the keys under a prefix, which it hides. */
@@ -65,7 +74,7 @@ export class CoreScope extends Printable {
   }
 
   /** Revokes a lease and deletes its keys. */
-  async revokeLease(lease: LeaseRef, options?: RequestOptions, mapped?: never): Promise<void> {
+  async revokeLease(lease: LeaseLike, options?: RequestOptions, mapped?: never): Promise<void> {
     return revokeLease(
       this.caller,
       asReference(lease, 'lease'),
@@ -74,7 +83,11 @@ export class CoreScope extends Printable {
   }
 
   /** The remaining and the granted TTL. */
-  async lookUpLease(lease: LeaseRef, options?: RequestOptions, mapped?: never): Promise<LeaseLife> {
+  async lookUpLease(
+    lease: LeaseLike,
+    options?: RequestOptions,
+    mapped?: never,
+  ): Promise<LeaseLife> {
     return lookUpLease(
       this.caller,
       asReference(lease, 'lease'),
@@ -89,7 +102,7 @@ export class CoreScope extends Printable {
   }
 
   /** The keys of this scope that are attached to a lease, in order. */
-  async leaseKeys(lease: LeaseRef, options?: RequestOptions): Promise<string[]> {
+  async leaseKeys(lease: LeaseLike, options?: RequestOptions): Promise<string[]> {
     const { prefix } = this.space;
     const request = { id: asReference(lease, 'lease'), keys: true };
     const { keys } = await this.caller.unary(
@@ -109,7 +122,7 @@ export class CoreScope extends Printable {
   }
 
   /** Renews a lease and yields each response. Throws `leaseNotFound` when it may have expired. */
-  keepAliveResponses(lease: LeaseRef): AsyncIterableIterator<LeaseKeepAliveResponse> {
+  keepAliveResponses(lease: LeaseLike): AsyncIterableIterator<LeaseKeepAliveResponse> {
     return keepAliveResponses(this.caller, asReference(lease, 'lease'));
   }
 }

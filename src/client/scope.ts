@@ -6,7 +6,7 @@ import type { Key, KeySpace } from './calls/keys.js';
 import {
   acquireLock,
   LOCK_CHECKS,
-  type Lock,
+  Lock,
   type LockOptions,
   type LockQueue,
   tryLock,
@@ -15,7 +15,6 @@ import { runStm, type Stm, type StmOptions, type StmResult } from './recipes/stm
 import { asFunction, checkOptions } from './calls/arguments.js';
 import { CoreScope } from './core-scope.js';
 import { Barrier, DoubleBarrier } from './recipes/barriers.js';
-import { hasReason } from './calls/etcd-error.js';
 import { unlessIndex } from './calls/operations.js';
 import { PriorityQueue, Queue } from './recipes/queues.js';
 import { Service, type UntypedMetadata } from './recipes/services.js';
@@ -55,14 +54,15 @@ export class Scope extends CoreScope {
   ): Promise<Result> {
     asFunction(work, 'work');
     const lock = await this.lock(name, options);
+    let result: Result;
     try {
-      const result = await work(lock);
-      if (!hasReason(lock.signal.reason, 'released')) lock.signal.throwIfAborted();
-      return result;
+      result = await work(lock);
     } finally {
       // The outcome of the work matters more: the deletion continues in the background.
       await lock.unlock().catch(() => undefined);
     }
+    Lock.throwIfLost(lock);
+    return result;
   }
 
   /** A lock for many readers or one writer. */
@@ -116,5 +116,5 @@ export class Scope extends CoreScope {
 }
 
 function mutexQueue(space: KeySpace, name: Key): LockQueue {
-  return { prefix: `${space.key(name, 'name')}/` };
+  return { space, prefix: `${space.key(name, 'name')}/` };
 }

@@ -1,20 +1,19 @@
 // Several members of one cluster in one program, for tests of what happens when one of them fails:
 // what `startCluster` gives.
 
-import { rethrow } from '../base/assert.js';
 import { Client } from '../client/client.js';
-import { createNodeHost } from '../host/node/node-host.js';
-import { EmbeddedMember, POLL_MS } from './embedded-member.js';
+import { EmbeddedMember } from './embedded-member.js';
 import type { ClusterOptions } from './etcd-options.js';
 import type { Etcd, EtcdCluster } from './running-etcd.js';
 import { ageLeases } from './time-travel.js';
+import { createClientHost } from './client-host.js';
 
 const FREE_PORT = '127.0.0.1:0';
 
 export class EmbeddedCluster implements EtcdCluster {
   readonly members: readonly EmbeddedMember[];
   readonly client: Client;
-  private readonly clientHost = createNodeHost({ onFatal: rethrow });
+  private readonly clientHost = createClientHost();
   private isStopped = false;
 
   private constructor(members: readonly EmbeddedMember[]) {
@@ -128,7 +127,7 @@ export class EmbeddedCluster implements EtcdCluster {
   }
 
   private pause(): Promise<void> {
-    return new Promise((resolve) => void this.clientHost.timers.after(POLL_MS, resolve));
+    return this.clientHost.pause();
   }
 
   /** Nothing is to last, so nobody need hand over or finish. */

@@ -3,12 +3,10 @@
 // It may live several times. Then its addresses are those of the first time, and what was stored is
 // there again, also without a directory; `client` goes on, too.
 
-import { rethrow } from '../base/assert.js';
 import { type Logger, loggerTo, silentLogger } from '../base/log.js';
 import { Client } from '../client/client.js';
 import { listenAddresses } from '../config/listen-addresses.js';
 import type { Address, Disk, Host } from '../host/host.js';
-import { createNodeHost } from '../host/node/node-host.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { EtcdOptions, LogEntry } from './etcd-options.js';
 import { Faults, type Side } from './faults.js';
@@ -18,9 +16,9 @@ import type { Etcd } from './running-etcd.js';
 import { DiskInMemory } from './disk-in-memory.js';
 import { ageLeases, checkDuration, trackSessions } from './time-travel.js';
 import { ToldOptions } from './told-options.js';
-
-/** Between two checks of a condition that a test waits for. */
-export const POLL_MS = 10;
+import { createClientHost } from './client-host.js';
+import { onAbort } from '../client/calls/signals.js';
+import { inCurrentContext } from '../host/async-context.js';
 
 export class EmbeddedMember implements Etcd {
   readonly client: Client;
@@ -28,7 +26,7 @@ export class EmbeddedMember implements Etcd {
   readonly faults = new Faults();
   private readonly log: Logger;
   /** Goes on when the member's own is closed. */
-  private readonly clientHost = createNodeHost({ onFatal: rethrow });
+  private readonly clientHost = createClientHost();
   private readonly port = new LocalPort(this.clientHost);
   private memory: DiskInMemory | undefined;
   life: Life;
@@ -39,7 +37,7 @@ export class EmbeddedMember implements Etcd {
   constructor({ log, ...options }: Omit<EtcdOptions, 'signal'>) {
     trackSessions();
     this.told = new ToldOptions(options);
-    this.log = log === undefined ? silentLogger : loggerOf(log);
+    this.log = log === undefined ? silentLogger : loggerOf(inCurrentContext(log));
     this.client = new Client({ port: this.port });
     this.life = this.beginLife();
   }
@@ -53,7 +51,7 @@ export class EmbeddedMember implements Etcd {
   }
 
   get endpoints(): readonly string[] {
-    return this.told.clientUrls;
+    return [...this.told.clientUrls];
   }
 
   get isLeader(): boolean {
@@ -103,7 +101,7 @@ export class EmbeddedMember implements Etcd {
           throw new Error('only a running leader can advance the time; use cluster.advanceTime()');
         return () => (this.faults.isFrozen ? undefined : life.server);
       },
-      pause: () => new Promise((resolve) => void this.clientHost.timers.after(POLL_MS, resolve)),
+      pause: () => this.clientHost.pause(),
     });
   }
 
@@ -117,7 +115,7 @@ export class EmbeddedMember implements Etcd {
   async start(signal?: AbortSignal): Promise<void> {
     const { life, log, told } = this;
     const giveUp = (): void => life.stop();
-    signal?.addEventListener('abort', giveUp, { once: true });
+    const unsubscribe = signal && onAbort(signal, giveUp);
     try {
       signal?.throwIfAborted();
       await this.choosePorts();
@@ -127,7 +125,7 @@ export class EmbeddedMember implements Etcd {
       await this.end();
       throw signal?.aborted === true ? signal.reason : error;
     } finally {
-      signal?.removeEventListener('abort', giveUp);
+      unsubscribe?.();
     }
   }
 
@@ -187,7 +185,7 @@ export class EmbeddedMember implements Etcd {
   }
 
   private inTurn(change: () => Promise<void>): Promise<void> {
-    const done = this.lastChange.then(change);
+    const done = this.lastChange.then(change).finally(this.clientHost.hold());
     this.lastChange = done.catch(() => undefined);
     return done;
   }

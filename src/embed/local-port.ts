@@ -23,6 +23,7 @@ import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { DEADLINE_EXCEEDED } from '../wire/grpc-request.js';
 import { callLocally, type LocalCall, type LocalCallEvents } from '../rpc/grpc/local-call.js';
 import { CANCELED, CLOSED } from '../client/calls/statuses.js';
+import { DeadlineWheel, type WheelItem } from '../rpc/deadline-wheel.js';
 
 /** A member that runs. */
 export interface ReachableMember {
@@ -36,6 +37,9 @@ const PEER = {
   certificate: undefined,
   secure: false,
 } as const;
+const TICK_MS = 10;
+/** A member reports a deadline itself, unless it is frozen. */
+const FROZEN_GRACE_MS = 100;
 const AUTHORITY = 'localhost';
 /** For good: who watches, or keeps a lease alive, gives up. */
 export const ENDED: GrpcStatus = { code: Code.canceled, message: Errors.stopped.message };
@@ -44,11 +48,13 @@ export const AWAY: GrpcStatus = { code: Code.unavailable, message: Errors.stoppe
 
 export class LocalPort implements ClientPort {
   readonly host: ClientPort['host'];
+  /** Makes locks, elections and watches repeat the calls that a restart interrupts. */
+  readonly endpointCount = 1;
   private member: ReachableMember | undefined = undefined;
   /** What calls end with that there is no member for. */
   private refusal: GrpcStatus = AWAY;
   /** Calls that a member will be there for. */
-  private waiting: (() => void)[] = [];
+  private readonly waiting = new Map<PortCall, () => void>();
   /** What the member died of. */
   private cause: Error | undefined = undefined;
   private isClosed = false;
@@ -59,11 +65,13 @@ export class LocalPort implements ClientPort {
    * next, and with them all calls until the next full collection: see server/propose.ts.
    */
   private readonly running: PortCall[] = [];
+  private readonly wheel: DeadlineWheel;
   private briefCount = 0;
   private whenIdle: (() => void) | undefined = undefined;
 
   constructor(host: ClientPort['host']) {
     this.host = host;
+    this.wheel = new DeadlineWheel({ clock: host.clock, timers: host.timers, tickMs: TICK_MS });
   }
 
   attach(member: ReachableMember): void {
@@ -92,8 +100,8 @@ export class LocalPort implements ClientPort {
 
   /** Those that wait begin now, or hear that nobody will come. */
   private goOn(): void {
-    const { waiting } = this;
-    this.waiting = [];
+    const waiting = [...this.waiting.values()];
+    this.waiting.clear();
     for (const begin of waiting) begin();
   }
 
@@ -139,15 +147,18 @@ export class LocalPort implements ClientPort {
   private begin(
     call: PortCall,
     path: string,
-    { metadata = [], timeoutMs }: CallOptions,
+    given: StreamOptions,
     request: Uint8Array | undefined,
   ): void {
-    const { member, refusal } = this;
+    const { metadata = [], timeoutMs } = given;
+    const { member } = this;
+    const refusal = this.isClosed ? CLOSED : this.refusal;
     if (member === undefined) {
-      if (refusal === AWAY) this.wait(call, path, { metadata, timeoutMs }, request);
+      if (refusal === AWAY) this.wait(call, path, given, request);
       else this.host.timers.endOfTurn(() => call.end(refusal));
       return;
     }
+    if (timeoutMs !== undefined) this.limit(call, timeoutMs + FROZEN_GRACE_MS);
     call.place = this.running.push(call) - 1;
     if (call.isBrief) this.briefCount++;
     const options = {
@@ -159,7 +170,7 @@ export class LocalPort implements ClientPort {
     call.enter = member.enter;
     member.enter(() => {
       const local = callLocally(member.methods, path, options, call);
-      call.local = local;
+      call.attach(local);
       if (request === undefined) return;
       local.send(request);
       local.halfClose();
@@ -182,20 +193,36 @@ export class LocalPort implements ClientPort {
   private wait(
     call: PortCall,
     path: string,
-    options: CallOptions,
+    options: StreamOptions,
     request: Uint8Array | undefined,
   ): void {
-    const { timeoutMs } = options;
-    const giveUp = (): void => call.end(DEADLINE_EXCEEDED);
-    const timer = timeoutMs && this.host.timers.after(timeoutMs, giveUp);
-    this.waiting.push(() => {
-      if (timer) timer.cancel();
-      if (!call.isOver) this.begin(call, path, options, request);
+    const { clock } = this.host;
+    const { timeoutMs, readyTimeoutMs = timeoutMs } = options;
+    const startUs = clock.monotonicUs();
+    if (readyTimeoutMs !== undefined) this.limit(call, readyTimeoutMs);
+    this.waiting.set(call, () => {
+      this.wheel.remove(call);
+      const waitedMs = (clock.monotonicUs() - startUs) / 1000;
+      const leftMs = timeoutMs && Math.max(1, Math.ceil(timeoutMs - waitedMs));
+      if (!call.isOver) this.begin(call, path, { ...options, timeoutMs: leftMs }, request);
     });
   }
 
+  private limit(call: PortCall, timeoutMs: number): void {
+    call.deadlineUs = this.host.clock.monotonicUs() + timeoutMs * 1000;
+    this.wheel.add(call);
+  }
+
+  stopWaiting(call: PortCall): void {
+    this.waiting.delete(call);
+  }
+
   forget(call: PortCall): void {
-    if (call.place < 0) return;
+    this.wheel.remove(call);
+    if (call.place < 0) {
+      this.stopWaiting(call);
+      return;
+    }
     const last = this.running.pop();
     if (last !== undefined && last !== call) {
       this.running[call.place] = last;
@@ -215,12 +242,18 @@ export class LocalPort implements ClientPort {
   }
 }
 
-class PortCall implements ClientStream, LocalCallEvents {
+class PortCall implements ClientStream, LocalCallEvents, WheelItem {
   readonly isBrief: boolean;
   /** Among those that run; -1: in none. */
   place = -1;
   enter: ReachableMember['enter'] | undefined = undefined;
-  local: LocalCall | undefined = undefined;
+  deadlineUs = 0;
+  wheelSlot = -1;
+  wheelNext: WheelItem | undefined = undefined;
+  wheelPrevious: WheelItem | undefined = undefined;
+  private local: LocalCall | undefined = undefined;
+  /** What the client did with the stream while the member restarted. */
+  private early: ((local: LocalCall) => void)[] | undefined = undefined;
   private readonly port: LocalPort;
   private readonly events: ClientStreamEvents;
   isOver = false;
@@ -229,6 +262,18 @@ class PortCall implements ClientStream, LocalCallEvents {
     this.port = port;
     this.isBrief = isBrief;
     this.events = events;
+  }
+
+  onDeadline(): void {
+    const { local } = this;
+    this.end(DEADLINE_EXCEEDED);
+    this.enter?.(() => local?.cancel());
+  }
+
+  attach(local: LocalCall): void {
+    this.local = local;
+    if (this.early === undefined) return;
+    for (const run of this.early.splice(0)) run(local);
   }
 
   end(status: GrpcStatus): void {
@@ -279,12 +324,17 @@ class PortCall implements ClientStream, LocalCallEvents {
   }
 
   cancel(): void {
+    this.port.stopWaiting(this);
     this.act((local) => local.cancel());
     this.port.host.timers.endOfTurn(() => this.end(CANCELED));
   }
 
   private act(run: (local: LocalCall) => void): void {
     const { local } = this;
-    if (!this.isOver && local !== undefined) this.enter?.(() => run(local));
+    if (this.isOver) return;
+    if (local === undefined) {
+      this.early ??= [];
+      this.early.push(run);
+    } else this.enter?.(() => run(local));
   }
 }

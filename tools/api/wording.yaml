@@ -29,7 +29,6 @@ ClientPort: A client's transport, over the network or to an embedded member. App
 ClientPort.errorOf: Converts a status to an error, with the cause if no member was reachable.
 ClientPort.close: Cancels all calls and rejects new ones.
 CallPort.renewsToken: Whether the status rejects the auth token, so that the next call gets a new one.
-Account: A user and password, an external token that the client never renews, or a SASL login.
 Endpoint: A parsed endpoint.
 Endpoint.text: The endpoint as it was configured.
 TlsOptions: TLS settings. Pass PEM text, not file paths.
@@ -167,7 +166,7 @@ SessionOptions.lease: An existing lease to keep alive, instead of a new one.
 Lock: A held lock or semaphore permit.
 Lock.heldFrom: The store revision at which the lock was acquired.
 Lock.isHeld: A transaction condition that is true while the lock is held.
-Lock.key: The holder's key, with one character per byte.
+Lock.key: The holder's key within the scope of the lock, with one character per byte.
 Lock.revision: A fencing token, which increases with each holder.
 Lock.unlock: Releases the lock. It is safe to call after the lock was lost.
 Lock.signal: Aborts when the lock may have been lost.
@@ -179,10 +178,10 @@ Election: A leader election, from `client.election()`.
 Election.campaign: Waits until this session is the leader, and publishes `value`.
 Election.leader: The leader's key and value, or undefined if there is no leader.
 Election.observeResponses: Like `observe`, with raw Range responses.
-Election.observe: Yields the current leader, and then each change of the leader or its value.
+Election.observe: Yields the current leader, and then each change of the leader or its value. With `vacancies`, it yields undefined when there is no leader.
 Leadership: A won election, from `election.campaign()`.
 Leadership.isHeld: A transaction condition that is true while this candidate leads.
-Leadership.key: The leader's key, with one character per byte.
+Leadership.key: The leader's key within the scope of the election, with one character per byte.
 Leadership.proclaim: "Changes the leader's value. Fails with `election: not leader` if the leadership was lost."
 Leadership.resign: Gives up the leadership. It is safe to call after the leadership was lost.
 Leadership.revision: A fencing token, which increases with each leader.

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { MANIFEST, ROOT } from './install.mjs';
 import { dependencies, librariesIn, licenseTexts, recordLibraries, sbomText } from './sbom.mjs';
-import { WEB_MESSAGES } from './web-messages.mjs';
+import { WEB_MESSAGES, WITHOUT_SERVER_CODE } from './web-messages.mjs';
 
 const OUTPUT = join(ROOT, 'dist', 'bin');
 
@@ -181,7 +181,9 @@ async function settingsOf(name) {
         target: 'es2022',
         minify: true,
         inject: ['tools/build/web-buffer.mjs', TEXT_CODECS],
-        plugins: [WEB_MESSAGES],
+        // Omits the declarations of class fields.
+        tsconfigRaw: { compilerOptions: { useDefineForClassFields: false, alwaysStrict: true } },
+        plugins: [WEB_MESSAGES, WITHOUT_SERVER_CODE],
       };
     case 's3-driver.cjs':
       // Only the SDK's ES modules can be tree-shaken.

@@ -20,10 +20,10 @@ const WITHOUT_UNUSED_CLASSES = {
   name: 'without-unused-classes',
   setup({ onResolve, onLoad }) {
     const namespace = 'omitted';
-    const filter = /\/(keyspace\/(watch|cache)|streams\/renewal)\.js$/;
+    const filter = /\/(keyspace\/(watch|cache|parsed-cache)|streams\/renewal)\.js$/;
     onResolve({ filter }, ({ path }) => ({ path, namespace }));
     onLoad({ filter: /^/, namespace }, () => ({
-      contents: 'export let Watch, Cache, Renewal, asDelta, increment;',
+      contents: 'export let Watch, Cache, ParsedCache, PARSE_CHECKS, Renewal, asDelta, increment;',
     }));
     // Rollback needs `kv`, but not its counters.
     onResolve({ filter: /^\.\/counter\.js$/ }, ({ path, importer }) =>
@@ -40,23 +40,13 @@ export function consoleSources(root) {
   });
 }
 
-/** The console's Content-Security-Policy forbids WebAssembly, so `crc32c` always falls back there. */
-const WITHOUT_WEBASSEMBLY = {
-  name: 'without-webassembly',
-  setup({ onLoad }) {
-    onLoad({ filter: /base.crc32c-fold\.ts$/ }, () => ({
-      contents: 'export const createFold = () => undefined, REMAINDER_BYTES = 0;',
-    }));
-  },
-};
-
 export async function buildConsole(root, build, isAnew) {
   const from = join(root, 'src', 'console');
   const to = join(root, 'dist', 'bin', 'console');
   const builtMs = statSync(join(to, 'console.js'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   if (!isAnew && consoleSources(root).every((path) => statSync(path).mtimeMs < builtMs)) return;
   // It imports esbuild, which a fresh clone has only now.
-  const { WEB_MESSAGES } = await import('./web-messages.mjs');
+  const { WEB_MESSAGES, WITHOUT_SERVER_CODE } = await import('./web-messages.mjs');
   rmSync(to, { recursive: true, force: true });
   mkdirSync(to, { recursive: true });
   for (const name of COPIED) cpSync(join(from, name), join(to, name));
@@ -74,7 +64,7 @@ export async function buildConsole(root, build, isAnew) {
     jsxImportSource: 'preact',
     target: ['chrome111', 'firefox115', 'safari16.4'],
     inject: [join(root, 'tools', 'build', 'web-buffer.mjs')],
-    plugins: [WEB_MESSAGES, WITHOUT_UNUSED_CLASSES, WITHOUT_WEBASSEMBLY],
+    plugins: [WEB_MESSAGES, WITHOUT_UNUSED_CLASSES, WITHOUT_SERVER_CODE],
     minify: true,
     legalComments: 'none',
     logLevel: 'error',

@@ -2,6 +2,7 @@
 //
 // The web transport decodes every request that the shared code has just encoded, and sends JSON.
 // In the bundle both steps are the identity, and the generated modules shrink to field tables.
+import { inspect } from 'node:util';
 import { build } from 'esbuild';
 import { ROOT } from './install.mjs';
 
@@ -19,6 +20,10 @@ async function generatedExports() {
   const contents = ['etcdserverpb', 'mvccpb', 'etcdts']
     .map((name) => `export * from './src/wire/gen/${name}.ts';`)
     .join('');
+  return evaluate(contents);
+}
+
+async function evaluate(contents) {
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: ROOT },
     bundle: true,
@@ -79,6 +84,24 @@ export const WEB_MESSAGES = {
     onLoad({ filter: /^/, namespace }, async () => {
       text ??= moduleText();
       return { contents: await text };
+    });
+  },
+};
+
+/** Leaves out what only a server needs, and tree shaking cannot remove. */
+export const WITHOUT_SERVER_CODE = {
+  name: 'without-server-code',
+  setup({ onLoad }) {
+    // Edge runtimes and the console's Content-Security-Policy forbid compiling WebAssembly.
+    onLoad({ filter: /base.crc32c-fold\.ts$/ }, () => ({
+      contents: 'export const createFold = () => undefined, REMAINDER_BYTES = 0;',
+    }));
+    // esbuild keeps an unused constant unless it is a literal.
+    onLoad({ filter: /(base.limits|wire.sasl)\.ts$/ }, async ({ path }) => {
+      const lines = Object.entries(await evaluate(`export * from ${JSON.stringify(path)};`))
+        .filter(([, value]) => typeof value !== 'function')
+        .map(([name, value]) => `export const ${name} = ${inspect(value)};`);
+      return { contents: lines.join('\n') };
     });
   },
 };

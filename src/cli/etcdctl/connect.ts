@@ -16,6 +16,7 @@ import { quote, systemWords } from '../command/go-text.js';
 import type { FlagSide, CommandContext } from './command-context.js';
 import { askPassword } from './password.js';
 import { proxyTunnels } from './proxy-tunnels.js';
+import { SHARES_BYTES } from '../../client/calls/ownership.js';
 
 /** As etcd's client: a little more than the server takes by default. */
 const SEND_BYTES_MAX = 2_097_152;
@@ -40,6 +41,7 @@ export async function createClient(
   const account = withMechanism(await accountOf(call, side), flags, side);
   const openTunnel = proxyTunnels(call.surroundings.environment);
   return new Client({
+    ...{ [SHARES_BYTES]: true },
     endpoints,
     host: openTunnel && createNodeHost({ onFatal: rethrow, openTunnel }),
     ...(tls === undefined ? {} : { tls }),

@@ -19,6 +19,7 @@ import {
 import type { Calls, RequestOptions } from '../calls/calls.js';
 import { clientError } from '../calls/etcd-error.js';
 import { withJson } from '../calls/printable.js';
+import type { Bytes } from '../calls/ownership.js';
 
 /** `AlarmType` numbers them from 1. */
 const ALARM_TYPES = ['nospace', 'corrupt'] as const;
@@ -60,7 +61,7 @@ export class Members {
   }
 
   async update(
-    member: MemberRef,
+    member: MemberRef | string,
     peerUrls: string | readonly string[],
     options?: RequestOptions,
   ): Promise<void> {
@@ -71,11 +72,11 @@ export class Members {
     await this.rpc.memberUpdate(request, options);
   }
 
-  async promote(member: MemberRef, options?: RequestOptions): Promise<void> {
+  async promote(member: MemberRef | string, options?: RequestOptions): Promise<void> {
     await this.rpc.memberPromote({ id: asReference(member, 'member') }, options);
   }
 
-  async remove(member: MemberRef, options?: RequestOptions): Promise<void> {
+  async remove(member: MemberRef | string, options?: RequestOptions): Promise<void> {
     await this.rpc.memberRemove({ id: asReference(member, 'member') }, options);
   }
 }
@@ -112,13 +113,13 @@ export class Snapshots {
   }
 
   /** The bytes of a snapshot file. The last chunk is its SHA-256 checksum, which is verified. */
-  async *stream(options?: RequestOptions): AsyncGenerator<Uint8Array, void, undefined> {
+  async *stream(options?: RequestOptions): AsyncGenerator<Bytes, void, undefined> {
     const hash = createNodeCrypto().sha256();
-    let last: Uint8Array = EMPTY_BYTES;
+    let last: Bytes = EMPTY_BYTES;
     for await (const { blob } of this.rpc.snapshot({}, options)) {
       hash.update(last);
       if (last.length > 0) yield last;
-      last = blob;
+      last = blob as Bytes;
     }
     if (!bytesEqual(hash.digest(), last)) {
       throw clientError(Code.dataLoss, 'dataLoss', 'the snapshot does not match its checksum');

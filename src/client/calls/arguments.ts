@@ -76,7 +76,7 @@ export const asReference: Check<bigint> = (value, name) =>
 /** Does not rely on `instanceof`, which fails for the arrays of another realm, as under Jest. */
 export const asBytes: Check<Uint8Array> = (value, name) => {
   if (typeof value === 'string') return utf8(value);
-  if (value instanceof Uint8Array) return value;
+  if (value instanceof Uint8Array) return value.length > 0 ? value : asEmpty(value, name);
   if (ArrayBuffer.isView(value) && ((value as Uint8Array).BYTES_PER_ELEMENT ?? 1) === 1) {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   }
@@ -84,6 +84,15 @@ export const asBytes: Check<Uint8Array> = (value, name) => {
   if (Array.isArray(value) && value.every(isByte)) return Uint8Array.from(value);
   return rejectArgument(name, 'a string or a Uint8Array', value);
 };
+
+/** A transferred array looks empty, and would overwrite a value with nothing. */
+function asEmpty(value: Uint8Array, name: string): Uint8Array {
+  try {
+    return new Uint8Array(value);
+  } catch {
+    return rejectArgument(name, 'a Uint8Array whose buffer has not been transferred', value);
+  }
+}
 
 function isByte(value: unknown): boolean {
   return typeof value === 'number' && (value & 0xff) === value;

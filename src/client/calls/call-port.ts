@@ -43,8 +43,14 @@ export interface StreamOptions extends CallOptions {
 }
 
 export interface CallPort {
-  readonly host: { readonly clock: Clock; readonly timers: Timers; readonly random: Random };
-  /** Undefined if the calls go to a member in this process. */
+  readonly host: {
+    readonly clock: Clock;
+    readonly timers: Timers;
+    readonly random: Random;
+    /** Of an embedded server: keeps the process alive until the result is called. */
+    readonly hold?: () => () => void;
+  };
+  /** Undefined for the calls that a member makes to itself. */
   readonly endpointCount?: number;
   unary(target: Target, request: Uint8Array, options: CallOptions, done: UnaryDone): ClientCall;
   stream(path: string, options: StreamOptions, events: ClientStreamEvents): ClientStream;

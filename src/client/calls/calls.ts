@@ -12,6 +12,10 @@ import { ResponseStream } from './response-stream.js';
 import { checkOptions } from './arguments.js';
 import { rejection } from './etcd-error.js';
 import { unlessIndex } from './operations.js';
+import { CallOrder } from './call-order.js';
+import { Expiries } from './expiries.js';
+import { withOwnBytes } from './ownership.js';
+import { onAbort } from './signals.js';
 
 /** What each call may be told. */
 export interface RequestOptions {
@@ -52,11 +56,20 @@ export class Caller {
   private readonly timeoutMs: number;
   /** The highest revision of any response; tracked only for monotonic reads. */
   seenRevision: number | undefined;
+  sharesBytes = false;
+  readonly order = new CallOrder();
+  readonly expiries: Expiries;
 
   constructor(connection: ClientPort, timeoutMs: number, monotonicReads = false) {
     this.seenRevision = monotonicReads ? 0 : undefined;
     this.connection = connection;
     this.timeoutMs = timeoutMs;
+    this.expiries = new Expiries(connection.host.clock);
+  }
+
+  isAborted(signal: AbortSignal): boolean {
+    this.expiries.check();
+    return signal.aborted;
   }
 
   observe(revision = 0): void {
@@ -71,9 +84,12 @@ export class Caller {
   /** Resolves with the decoded response, or rejects with an EtcdError. */
   unary<Q, A>(method: UnaryMethod<Q, A>, request: Q, options: RequestOptions = {}): Promise<A> {
     const { signal } = options;
-    if (signal?.aborted === true) return rejection(signal.reason);
+    if (signal !== undefined && this.isAborted(signal)) return rejection(signal.reason);
     return new Promise((resolve) => {
       const settled = this.optionsOf(options, method.isQuick);
+      let isCanceled = false;
+      let release: (() => void) | undefined;
+      let unsubscribe: (() => void) | undefined;
       const call = callWith(
         this.connection,
         method,
@@ -81,22 +97,27 @@ export class Caller {
         settled,
         method.decode,
         (status, response) => {
-          if (signal?.aborted === false) signal.removeEventListener('abort', abort);
+          unsubscribe?.();
+          release?.();
           if (this.seenRevision !== undefined) this.observe((response as Headed)?.header?.revision);
-          if (!signal?.aborted) resolve(response ?? rejection(this.connection.errorOf(status)));
+          if (!isCanceled) resolve(response ?? rejection(this.connection.errorOf(status)));
         },
       );
-      const abort = (): void => {
-        call.cancel();
-        resolve(rejection(signal?.reason));
-      };
-      if (signal !== undefined) signal.addEventListener('abort', abort, { once: true });
+      release = this.connection.host.hold?.();
+      unsubscribe =
+        signal &&
+        onAbort(signal, () => {
+          isCanceled = true;
+          call.cancel();
+          resolve(rejection(signal.reason));
+        });
     });
   }
 
   /** A stream that is open until it ends, or is left; without a connection it fails in time. */
   open<Q, A>(method: Codecs<Q, A>, options: RequestOptions = {}): ResponseStream<Q, A> {
     const { timeoutMs: readyTimeoutMs = this.timeoutMs, signal } = options;
+    this.expiries.check();
     const isPatient = readyTimeoutMs === Number.POSITIVE_INFINITY;
     const settled = { ...this.optionsOf(options, false), ...(isPatient ? {} : { readyTimeoutMs }) };
     return new ResponseStream(this.connection, method, settled, signal);
@@ -109,8 +130,11 @@ export class Caller {
   }
 
   private callOf(
-    method: AnyMethod,
+    given: AnyMethod,
   ): (request?: object, options?: RequestOptions, mapped?: never) => unknown {
+    const method = this.sharesBytes
+      ? given
+      : { ...given, decode: (bytes: Uint8Array) => withOwnBytes(given.decode(bytes)) };
     if (method.kind === 'unary') {
       return async (request, options, mapped) =>
         this.unary(method, method.create(request), checkOptions(unlessIndex(options, mapped)));
@@ -128,11 +152,8 @@ export class Caller {
 
   optionsOf(options: RequestOptions, isQuick: boolean): CallOptions {
     const timeoutMs = options.timeoutMs ?? (isQuick ? this.timeoutMs : Number.POSITIVE_INFINITY);
-    const hasEnd = timeoutMs !== Number.POSITIVE_INFINITY;
-    return {
-      ...(hasEnd ? { timeoutMs } : {}),
-      ...(options.requireLeader === true ? { metadata: HAS_LEADER } : {}),
-    };
+    const limit = timeoutMs === Number.POSITIVE_INFINITY ? {} : { timeoutMs };
+    return options.requireLeader === true ? { ...limit, metadata: HAS_LEADER } : limit;
   }
 }
 

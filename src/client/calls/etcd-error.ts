@@ -12,6 +12,7 @@ export type Reason = keyof typeof Errors | ClientReason;
 /** Errors outside etcd's table. Those without a name of their own have that of their gRPC code. */
 export type ClientReason =
   | keyof typeof Code
+  | 'accountFailed'
   | 'closed'
   | 'conflict'
   | 'fellBehind'

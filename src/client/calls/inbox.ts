@@ -6,6 +6,7 @@
 
 import { CLIENT_STREAM_MESSAGES_MAX } from '../../base/limits.js';
 import { rejection } from './etcd-error.js';
+import { onAbort } from './signals.js';
 
 export interface Source {
   pause(): void;
@@ -28,12 +29,13 @@ export class Inbox<Item> implements AsyncIterableIterator<Item> {
   private end: { readonly error: unknown } | undefined = undefined;
   private isPaused = false;
   private readonly signal: AbortSignal | undefined;
+  private readonly unsubscribe: (() => void) | undefined;
 
   /** `signal`: ends the source, and is the reader's error. */
   constructor(source: Source, signal: AbortSignal | undefined) {
     this.source = source;
     this.signal = signal;
-    signal?.addEventListener('abort', this.abort, { once: true });
+    this.unsubscribe = signal && onAbort(signal, this.abort);
   }
 
   /** For who makes the source: the signal may have been aborted before. */
@@ -63,15 +65,15 @@ export class Inbox<Item> implements AsyncIterableIterator<Item> {
   finish(error?: unknown): void {
     if (this.end !== undefined) return;
     this.end = { error };
-    this.signal?.removeEventListener('abort', this.abort);
+    this.unsubscribe?.();
     const { readers } = this;
     this.readers = [];
     for (const reader of readers) this.tellEnd().then(reader.resolve, reader.reject);
   }
 
   next(): Promise<Result<Item>> {
-    const item = this.items.shift();
-    if (item !== undefined) {
+    if (this.items.length > 0) {
+      const item = this.items.shift() as Item;
       if (this.isPaused && this.items.length === 0) {
         this.isPaused = false;
         this.source.resume();

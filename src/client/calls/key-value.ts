@@ -4,6 +4,7 @@ import { bytesEqual, fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes
 import type { KeyValue as Message } from '../../wire/gen/mvccpb.js';
 import { keyText } from './keys.js';
 import { Printable } from './printable.js';
+import type { Bytes } from './ownership.js';
 
 /** The base64 fields are present only if the text would lose bytes. */
 export interface KeyValueJson {
@@ -20,7 +21,7 @@ export interface KeyValueJson {
 export class KeyValue extends Printable {
   /** As text; for keys that are no UTF-8 take `keyBytes`. */
   readonly key: string;
-  readonly value: Uint8Array;
+  readonly value: Bytes;
   /** Revision of the store in which the key was made, and that of its last change. */
   readonly createRevision: number;
   readonly modRevision: number;
@@ -35,15 +36,15 @@ export class KeyValue extends Printable {
     super();
     this.byteKey = message.key.slice(prefix.length);
     this.key = keyText(this.byteKey);
-    this.value = message.value;
+    this.value = new Uint8Array(message.value);
     this.createRevision = message.createRevision;
     this.modRevision = message.modRevision;
     this.version = message.version;
     this.lease = message.lease;
   }
 
-  get keyBytes(): Uint8Array {
-    return fromLatin1(this.byteKey);
+  get keyBytes(): Bytes {
+    return fromLatin1(this.byteKey) as Bytes;
   }
 
   /** The value as text. */

@@ -32,11 +32,14 @@ import {
   oneOf,
   rejectArgument,
 } from './arguments.js';
+import { retained } from './ownership.js';
 
 /** Text is stored as UTF-8. */
 export type Value = string | Uint8Array;
 /** By its id, or what `grantLease` and `openSession` give. */
 export type LeaseRef = bigint | { readonly id: bigint };
+/** A `LeaseRef`, or its JSON form, in which the ID is a decimal string. */
+export type LeaseLike = LeaseRef | string | { readonly id: string };
 
 export interface ViewOptions {
   /** Reads as of this revision of the store; the newest if not given. */
@@ -64,7 +67,7 @@ export interface ListOptions extends ViewOptions, RevisionFilters {
 
 export interface PutOptions {
   /** The key ends with this lease. */
-  readonly lease?: LeaseRef | undefined;
+  readonly lease?: LeaseLike | undefined;
   /** Keeps the lease of the existing key. */
   readonly ignoreLease?: boolean | undefined;
   /** Keeps the value of the existing key; pass '' as the value. */
@@ -162,7 +165,7 @@ export function putRequest(
 ): PutRequest {
   return newPutRequest({
     key: space.key(key),
-    value: bytesOf(options.ignoreValue === true ? (value ?? EMPTY_BYTES) : value),
+    value: asBytes(options.ignoreValue === true ? (value ?? EMPTY_BYTES) : value, 'value'),
     ignoreValue: options.ignoreValue,
     ignoreLease: options.ignoreLease,
     lease: leaseIdOf(options.lease),
@@ -179,11 +182,11 @@ export function deleteRequest(
 }
 
 export function bytesOf(value: Value): Uint8Array {
-  return asBytes(value, 'value');
+  return asBytes(retained(value), 'value');
 }
 
-export function leaseIdOf(lease: LeaseRef | undefined): bigint {
-  return typeof lease === 'object' ? lease.id : (lease ?? 0n);
+export function leaseIdOf(lease: LeaseLike | undefined): bigint {
+  return lease === undefined ? 0n : asReference(lease, 'lease');
 }
 
 export function listOf(response: RangeResponse, { prefix }: KeySpace): List {
@@ -220,8 +223,9 @@ export function get(
   mapped?: unknown,
 ): Operation<KeyValue | undefined> {
   const options = checkOptions(unlessIndex(given, mapped), VIEW_CHECKS);
+  const ownKey = retained(key);
   return {
-    requestOf: (space) => newRequestOp({ requestRange: getRequest(space, key, options) }),
+    requestOf: (space) => newRequestOp({ requestRange: getRequest(space, ownKey, options) }),
     resultOf: (response, space) => keyValueOf(response.responseRange?.kvs[0], space.prefix),
   };
 }
@@ -229,16 +233,20 @@ export function get(
 export function list(keys: Keys, given?: ListOptions): Operation<List>;
 export function list(keys: Keys, given?: ListOptions, mapped?: unknown): Operation<List> {
   const options = checkOptions(unlessIndex(given, mapped), LIST_CHECKS);
+  const ownKeys = retained(keys);
   return {
-    requestOf: (space) => newRequestOp({ requestRange: listRequest(space, keys, options) }),
+    requestOf: (space) => newRequestOp({ requestRange: listRequest(space, ownKeys, options) }),
     resultOf: ({ responseRange }, space) => listOf(responseRange ?? newRangeResponse(), space),
   };
 }
 
 export function put(key: Key, value: Value, given?: PutOptions): Operation<Put> {
   const options = checkPutOptions(given, PUT_CHECKS);
+  const ownKey = retained(key);
+  const ownValue = retained(value);
   return {
-    requestOf: (space) => newRequestOp({ requestPut: putRequest(space, key, value, options) }),
+    requestOf: (space) =>
+      newRequestOp({ requestPut: putRequest(space, ownKey, ownValue, options) }),
     resultOf: ({ responsePut }, space) => putOf(responsePut ?? newPutResponse(), space),
   };
 }
@@ -246,8 +254,10 @@ export function put(key: Key, value: Value, given?: PutOptions): Operation<Put> 
 export function del(keys: Keys, given?: DeleteOptions): Operation<Deletion>;
 export function del(keys: Keys, given?: DeleteOptions, mapped?: unknown): Operation<Deletion> {
   const options = checkOptions(unlessIndex(given, mapped), DELETE_CHECKS);
+  const ownKeys = retained(keys);
   return {
-    requestOf: (space) => newRequestOp({ requestDeleteRange: deleteRequest(space, keys, options) }),
+    requestOf: (space) =>
+      newRequestOp({ requestDeleteRange: deleteRequest(space, ownKeys, options) }),
     resultOf: ({ responseDeleteRange }, space) =>
       deletionOf(responseDeleteRange ?? newDeleteRangeResponse(), space),
   };

@@ -20,3 +20,8 @@ export function withJson<Fields extends object>(record: Fields): Fields {
     );
   return Object.defineProperty(record, 'toJSON', { value });
 }
+
+/** Hides fields that lead to credentials from `console.dir` and from loggers that walk objects. */
+export function conceal(object: object, ...names: readonly string[]): void {
+  for (const name of names) Object.defineProperty(object, name, { enumerable: false });
+}

@@ -32,7 +32,9 @@ export type RawField<Field> = Field extends Uint8Array
     ? readonly RawField<Item>[]
     : Field extends object
       ? RawRequest<Field>
-      : Field;
+      : Field extends bigint
+        ? bigint | string
+        : Field;
 
 const REQUEST_TYPES = new Map(METHODS.map(({ path, request }) => [path, request]));
 const NOT_A_BYTE = /[\u0100-\uffff]/;

@@ -8,6 +8,9 @@ import { Inbox } from './inbox.js';
 import type { Codecs } from '../../wire/method.js';
 import type { RawRequest } from './raw-requests.js';
 
+/** The streams that end by themselves. */
+const FINITE = /\/(RangeStream|Snapshot)$/;
+
 export class ResponseStream<Request, Response> implements AsyncIterable<Response> {
   private readonly connection: ClientPort;
   private readonly method: Codecs<Request, Response>;
@@ -22,10 +25,13 @@ export class ResponseStream<Request, Response> implements AsyncIterable<Response
   ) {
     this.connection = connection;
     this.method = method;
+    const release = FINITE.test(method.path) ? connection.host.hold?.() : undefined;
     this.stream = connection.stream(method.path, options, {
       onMessage: (message) => this.take(message),
-      onStatus: (status) =>
-        this.inbox.finish(status.code === Code.ok ? undefined : connection.errorOf(status)),
+      onStatus: (status) => {
+        release?.();
+        this.inbox.finish(status.code === Code.ok ? undefined : connection.errorOf(status));
+      },
     });
     this.inbox = new Inbox(this.stream, signal);
     this.inbox.heedSignal();

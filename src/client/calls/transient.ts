@@ -2,8 +2,9 @@
 
 import { Code, Errors, NO_CONNECTION, STALLED_MEMBER } from '../../base/errors.js';
 import { CLIENT_REOPEN_PAUSE_MS_MAX, CLIENT_RETRY_PAUSE_MS } from '../../base/limits.js';
-import type { GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
+import type { CallOptions, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import type { CallPort } from './call-port.js';
+import type { ClientStatus } from './etcd-error.js';
 
 /** A server that stops may end a stream with OK. A login can exceed its own deadline. */
 const CODES: readonly number[] = [Code.unavailable, Code.internal, Code.ok, Code.deadlineExceeded];
@@ -35,8 +36,8 @@ export function isRateLimited({ code, message, retryAfterMs }: GrpcStatus): bool
 }
 
 /** Whether the same request may succeed later, or on another endpoint. */
-export function isTransient(port: CallPort, status: GrpcStatus): boolean {
-  if (isRateLimited(status)) return true;
+export function isTransient(port: CallPort, status: ClientStatus): boolean {
+  if (isRateLimited(status) || status.reason === 'accountFailed') return true;
   if (isFromLearner(status)) return (port.endpointCount ?? 1) > 1;
   return isTemporary(status);
 }
@@ -61,6 +62,7 @@ export function persist<Response>(
     cancel(): void;
   },
   done: (status: GrpcStatus, response: Response | undefined) => void,
+  options: CallOptions = {},
 ): { cancel(): void } {
   let pending: { cancel(): void };
   let isCanceled = false;
@@ -68,7 +70,8 @@ export function persist<Response>(
     pending = attempt((status, response) => {
       if (isCanceled) return;
       const mayRetry = port.endpointCount !== undefined && isTransient(port, status);
-      if (response !== undefined || !mayRetry) done(status, response);
+      if (response !== undefined || !mayRetry || lacksRequiredLeader(options, status))
+        done(status, response);
       else pending = port.host.timers.after(backoffMs(failures), () => run(failures + 1));
     });
   };
@@ -79,4 +82,8 @@ export function persist<Response>(
       pending.cancel();
     },
   };
+}
+
+function lacksRequiredLeader({ metadata = [] }: CallOptions, { message }: GrpcStatus): boolean {
+  return message === Errors.noLeader.message && metadata.some(([name]) => name === 'hasleader');
 }

@@ -4,27 +4,21 @@ import type { Caller, RequestOptions } from './calls.js';
 import { EtcdError, rejection } from './etcd-error.js';
 import { TIMED_OUT } from './statuses.js';
 import { backoffMs, isTransient } from './transient.js';
-
-const listeners = new WeakMap<AbortSignal, Set<() => void>>();
-
-/**
- * Runs `listener` when `signal` aborts, and returns a function that unsubscribes. All share one
- * event listener, because Node warns about more than ten and a session may hold many locks.
- */
-export function onAbort(signal: AbortSignal, listener: () => void): () => void {
-  const all = listeners.get(signal) ?? new Set();
-  if (!listeners.has(signal)) {
-    listeners.set(signal, all);
-    signal.addEventListener('abort', () => {
-      for (const run of all) run();
-    });
-  }
-  all.add(listener);
-  return () => all.delete(listener);
-}
+import { onAbort, whileLinked } from './signals.js';
 
 /** Settles like `work`, unless the timeout or the signal comes first. Does not stop the work. */
 export function bounded<Result>(
+  caller: Caller,
+  work: Promise<Result>,
+  options: RequestOptions,
+): Promise<Result> {
+  const release = caller.connection.host.hold?.();
+  const result = boundedInBackground(caller, work, options);
+  return release === undefined ? result : result.finally(release);
+}
+
+/** Like `bounded`, for a wait that does not keep the process of an embedded server alive. */
+export function boundedInBackground<Result>(
   { connection }: Caller,
   work: Promise<Result>,
   { timeoutMs = Number.POSITIVE_INFINITY, signal }: RequestOptions,
@@ -63,19 +57,19 @@ export async function withDeadline<Result>(
   lifetime: AbortSignal | undefined,
   work: (limits: RequestOptions) => Promise<Result>,
 ): Promise<Result> {
-  const sources = [signal, lifetime].filter((source) => source !== undefined);
-  for (const source of sources) source.throwIfAborted();
   const ended = new AbortController();
-  const unsubscribers = sources.map((source) => onAbort(source, () => ended.abort(source.reason)));
+  const release = connection.host.hold?.();
   const timer =
     timeoutMs === Number.POSITIVE_INFINITY
       ? undefined
       : connection.host.timers.after(timeoutMs, () => ended.abort(connection.errorOf(TIMED_OUT)));
   try {
-    return await work({ signal: ended.signal, requireLeader });
+    return await whileLinked(ended, [signal, lifetime], () =>
+      work({ signal: ended.signal, requireLeader }),
+    );
   } finally {
     timer?.cancel();
-    for (const unsubscribe of unsubscribers) unsubscribe();
+    release?.();
   }
 }
 

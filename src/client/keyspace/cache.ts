@@ -3,15 +3,14 @@
 // The copy always equals the range at one revision. It is loaded once and then follows a watch.
 // After a compaction or a restore it is loaded again, and the differences are reported as events.
 
-import { bytesEqual } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import type { ClientCall } from '../../rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, newRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { EventType, type KeyValue as Message, newKeyValue } from '../../wire/gen/mvccpb.js';
-import { asFunction, checkOptions, rejectArgument } from '../calls/arguments.js';
+import { checkOptions, rejectArgument } from '../calls/arguments.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { clientError, hasReason } from '../calls/etcd-error.js';
-import { KeyValue } from '../calls/key-value.js';
+import type { KeyValue } from '../calls/key-value.js';
 import type { Key, KeyRange, Keys, KeySpace } from '../calls/keys.js';
 import { Printable } from '../calls/printable.js';
 import { readRange } from '../streams/read-range.js';
@@ -19,6 +18,9 @@ import { read, readPages } from './reads.js';
 import { persistently, sleep, withDeadline } from '../calls/waits.js';
 import type { WatchEvent } from './watch.js';
 import { Watcher } from '../streams/watcher.js';
+import { CacheEntry } from './cache-entry.js';
+import { Listeners } from '../calls/listeners.js';
+import { newLifetime } from '../calls/signals.js';
 
 /** The interval of progress requests while `cache.sync()` waits. */
 const CLIENT_CACHE_PROGRESS_MS = 100;
@@ -42,10 +44,11 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   private readonly caller: Caller;
   private readonly space: KeySpace;
   private readonly range: KeyRange;
-  private readonly entries = new Map<string, KeyValue>();
-  private readonly listeners = new Set<(event: CacheEvent) => void>();
+  private readonly entries = new Map<string, CacheEntry>();
+  private readonly listeners = new Listeners<CacheEvent>();
+  private view: ((events: readonly CacheEvent[]) => void) | undefined;
   private readonly waiters = new Set<() => void>();
-  private readonly ended = new AbortController();
+  private readonly ended = newLifetime();
   /** Undefined while the range is being loaded. */
   private watcher: Watcher | undefined;
   private verification: ClientCall | undefined;
@@ -67,8 +70,16 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     options: RequestOptions,
   ): Promise<Cache> {
     const cache = new Cache(caller, space, keys);
-    await cache.load(options);
+    // A given timeout covers all pages together, and the default one each page.
+    await withDeadline(caller, options, undefined, (limits) =>
+      cache.load({ ...options, ...limits }),
+    );
     return cache;
+  }
+
+  /** For a class that is built on a cache: `view` receives whole revisions, before any listener. */
+  static setView(cache: Cache, view: (events: readonly CacheEvent[]) => void): void {
+    cache.view = view;
   }
 
   /** The store revision that the copy reflects. */
@@ -87,7 +98,9 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     const bytes = this.space.key(key);
     const { key: start, rangeEnd } = this.range;
     const isCached = bytes === start || (bytes > start && (rangeEnd === '\0' || bytes < rangeEnd));
-    return isCached ? this.entries.get(bytes) : rejectArgument('key', 'in the cached range', key);
+    return isCached
+      ? this.entries.get(bytes)?.read()
+      : rejectArgument('key', 'in the cached range', key);
   }
 
   has(key: Key): boolean {
@@ -98,14 +111,12 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   list(keys?: never): KeyValue[] {
     if (keys !== undefined) rejectArgument('keys', 'omitted: list() returns the whole cache', keys);
     this.signal.throwIfAborted();
-    return [...this.entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, kv]) => kv);
+    return [...this.entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry.read());
   }
 
   /** Runs `listener` for each change, after its whole revision is applied. Returns an unsubscriber. */
   onChange(listener: (event: CacheEvent) => void): () => void {
-    asFunction(listener, 'listener');
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
+    return this.listeners.add(listener);
   }
 
   /** Resolves once the copy contains every write that was acknowledged before this call. */
@@ -135,7 +146,10 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   }
 
   toJSON(): object {
-    return { revision: this.revision, kvs: [...this.entries.values()] };
+    return {
+      revision: this.revision,
+      kvs: [...this.entries.values()].map((entry) => entry.read()),
+    };
   }
 
   [Symbol.iterator](): Iterator<KeyValue> {
@@ -173,7 +187,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
       changes.push({ type: EventType.delete, kv: newKeyValue({ key, modRevision: revision }) });
     }
     for (const kv of stored.values()) {
-      if (!isSame(this.entries.get(kv.key), kv)) changes.push({ type: EventType.put, kv });
+      if (!this.entries.get(kv.key)?.equals(kv)) changes.push({ type: EventType.put, kv });
     }
     this.follow(revision, newest);
     this.apply(changes, revision);
@@ -211,7 +225,8 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   private verify(watcher: Watcher): void {
     const { entries, revision } = this;
     let minModRevision = 0;
-    for (const kv of entries.values()) minModRevision = Math.max(minModRevision, kv.modRevision);
+    for (const { message } of entries.values())
+      minModRevision = Math.max(minModRevision, message.modRevision);
     watcher.pause();
     this.verification?.cancel();
     const request = { ...this.range, revision, minModRevision };
@@ -220,28 +235,30 @@ export class Cache extends Printable implements Iterable<KeyValue> {
       const isIntact =
         response?.count === entries.size &&
         (entries.size === 0 || response.kvs.length > 0) &&
-        response.kvs.every((kv) => isSame(entries.get(kv.key), kv));
+        response.kvs.every((kv) => entries.get(kv.key)?.equals(kv));
       if (isIntact) watcher.resume();
       else this.reload();
     });
   }
 
   private apply(changes: readonly Change[], revision: number): void {
-    const events = changes.map(({ type, kv: message = newKeyValue() }): CacheEvent => {
-      // The value is copied, because a view would keep its whole network buffer alive.
-      const kv = new KeyValue({ ...message, value: message.value.slice() }, this.space.prefix);
+    const events = changes.map(({ type, kv: message = newKeyValue() }) => {
+      const entry = new CacheEntry(message, this.space.prefix);
       const previous = this.entries.get(message.key);
-      if (type === EventType.put) this.entries.set(message.key, kv);
+      if (type === EventType.put) this.entries.set(message.key, entry);
       else this.entries.delete(message.key);
-      return { type: type === EventType.put ? 'put' : 'delete', kv, previous } as CacheEvent;
+      return () =>
+        ({
+          type: type === EventType.put ? 'put' : 'delete',
+          kv: entry.read(),
+          previous: previous?.read(),
+        }) as CacheEvent;
     });
     if (revision !== this.revision) this.wake();
     this.currentRevision = revision;
     this.caller.observe(revision);
-    // An exception in a listener becomes an unhandled rejection, and leaves the cache intact.
-    for (const event of events) {
-      for (const listener of [...this.listeners]) void (async () => listener(event))();
-    }
+    if (events.length > 0) this.view?.(events.map((newEvent) => newEvent()));
+    for (const newEvent of events) this.listeners.emit(newEvent);
   }
 
   private wake(): void {
@@ -267,13 +284,4 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     this.listeners.clear();
     this.ended.abort(reason);
   }
-}
-
-function isSame(cached: KeyValue | undefined, stored: Message): boolean {
-  return (
-    cached?.modRevision === stored.modRevision &&
-    cached.version === stored.version &&
-    cached.lease === stored.lease &&
-    bytesEqual(cached.value, stored.value)
-  );
 }

@@ -10,10 +10,7 @@ import { rejectArgument } from '../calls/arguments.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError } from '../calls/etcd-error.js';
 import { counterMethods, kvMethods } from '../../wire/gen/methods.js';
-import { bounded, remaining, sleep, withDeadline } from '../calls/waits.js';
-
-/** The latest fallback of each client and key. They run in order, since they would only conflict. */
-const fallbacks = new WeakMap<Caller, Map<string, Promise<unknown>>>();
+import { remaining, sleep, withDeadline } from '../calls/waits.js';
 
 export function asDelta(value: unknown): bigint {
   const isNumeral = typeof value === 'string' && /^[+-]?\d+$/.test(value);
@@ -36,7 +33,9 @@ export async function increment(
   const { timeoutMs } = caller.optionsOf(options, true);
   const rest = remaining(caller, { ...options, timeoutMs }, startUs);
   return withDeadline(caller, rest, undefined, (limits) =>
-    inOrder(caller, request.key, limits, () => swap(caller, request.key, request.delta, limits)),
+    caller.order.run(`increment ${request.key}`, limits.signal, () =>
+      swap(caller, request.key, request.delta, limits),
+    ),
   );
 }
 
@@ -45,23 +44,6 @@ function isUnsupported(error: unknown): boolean {
   if (!(error instanceof EtcdError)) return false;
   const { code, message } = error;
   return code === Code.unimplemented || (code === Code.notFound && message === 'Not Found');
-}
-
-function inOrder(
-  caller: Caller,
-  key: string,
-  limits: RequestOptions,
-  work: () => Promise<bigint>,
-): Promise<bigint> {
-  const latest = fallbacks.get(caller) ?? new Map<string, Promise<unknown>>();
-  fallbacks.set(caller, latest);
-  const result = (latest.get(key) ?? Promise.resolve()).then(work);
-  const forget = (): void => {
-    if (latest.get(key) === settled) latest.delete(key);
-  };
-  const settled = result.then(forget, forget);
-  latest.set(key, settled);
-  return bounded(caller, result, limits);
 }
 
 async function swap(

@@ -45,6 +45,7 @@ import {
 import { read, readPages, withCompactRevision } from './reads.js';
 import { grantLease } from './session.js';
 import { remaining } from '../calls/waits.js';
+import { retained } from '../calls/ownership.js';
 
 export interface TtlOptions {
   /** Attaches the key to a new lease with this TTL, which is not renewed. */
@@ -118,6 +119,7 @@ export class Kv {
     const startUs = caller.connection.host.clock.monotonicUs();
     if (request.ignoreLease)
       rejectArgument('options.ttlSeconds', 'omitted with ignoreLease', ttlSeconds);
+    request.value = retained(request.value);
     if (request.lease === 0n) request.lease = (await grantLease(caller, ttlSeconds, options)).id;
     else warnOnce('etcdclient: ignoring options.ttlSeconds, because options.lease is set');
     return caller.unary(
@@ -158,12 +160,19 @@ export class Kv {
    * few batches of a MiB or so. After a lost connection it goes on where it was. Fails with
    * `compacted` when a compaction passes its revision. Reads pages where RangeStream is unavailable.
    */
-  async *scan(
+  scan(
     keys: Keys,
     given?: ViewOptions & RequestOptions & { readonly keysOnly?: boolean | undefined },
     mapped?: never,
   ): AsyncGenerator<readonly KeyValue[], void, undefined> {
-    const options = checkOptions(unlessIndex(given, mapped), SCAN);
+    return this.batches(retained(keys), unlessIndex(given, mapped));
+  }
+
+  private async *batches(
+    keys: Keys,
+    given: (ViewOptions & RequestOptions) | undefined,
+  ): AsyncGenerator<readonly KeyValue[], void, undefined> {
+    const options = checkOptions(given, SCAN);
     const request = listRequest(this.space, keys, options);
     if (request.revision === 0) request.revision = await this.revision(request.key, options);
     let failures = 0;

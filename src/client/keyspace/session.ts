@@ -10,7 +10,7 @@ import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError, rejection } from '../calls/etcd-error.js';
 import { Inbox } from '../calls/inbox.js';
 import { leaseMethods } from '../../wire/gen/methods.js';
-import { type LeaseRef, leaseIdOf } from '../calls/operations.js';
+import { type LeaseLike, leaseIdOf } from '../calls/operations.js';
 import { Renewal } from '../streams/renewal.js';
 import { bounded, remaining } from '../calls/waits.js';
 import {
@@ -21,6 +21,7 @@ import {
   REQUEST_CHECKS,
 } from '../calls/arguments.js';
 import { Printable, withJson } from '../calls/printable.js';
+import { newLifetime } from '../calls/signals.js';
 
 export interface Lease {
   readonly id: bigint;
@@ -38,7 +39,7 @@ export interface SessionOptions extends RequestOptions {
   /** How long the session outlives this program, or the connection; 60 s if not given. */
   readonly ttlSeconds?: number | undefined;
   /** Keeps a lease alive that exists already. */
-  readonly lease?: LeaseRef | undefined;
+  readonly lease?: LeaseLike | undefined;
 }
 
 const SESSION_TTL_SECONDS = 60;
@@ -58,7 +59,7 @@ export async function grantLease(
 
 export async function revokeLease(
   caller: Caller,
-  lease: LeaseRef,
+  lease: LeaseLike,
   options: RequestOptions,
 ): Promise<void> {
   await caller.unary(leaseMethods.leaseRevoke, { id: leaseIdOf(lease) }, options);
@@ -66,7 +67,7 @@ export async function revokeLease(
 
 export async function lookUpLease(
   caller: Caller,
-  lease: LeaseRef,
+  lease: LeaseLike,
   options: RequestOptions,
 ): Promise<LeaseLife> {
   const request = { id: leaseIdOf(lease), keys: false };
@@ -78,7 +79,7 @@ export async function lookUpLease(
 /** Renewal continues while the reader is behind; responses are dropped meanwhile. */
 export function keepAliveResponses(
   { connection }: Caller,
-  lease: LeaseRef,
+  lease: LeaseLike,
 ): AsyncIterableIterator<LeaseKeepAliveResponse> {
   let isPaused = false;
   const source = {
@@ -111,7 +112,9 @@ export class Session extends Printable implements Lease {
   readonly signal: AbortSignal;
   private readonly caller: Caller;
   private readonly renewal: Renewal;
-  private readonly lost = new AbortController();
+  private readonly lost = newLifetime(() => this.renewal.checkExpiry());
+  /** `close` was called, and no revocation has succeeded yet. */
+  private isRevocationDue = false;
 
   constructor(caller: Caller, lease: Lease, grantedUs: number) {
     super();
@@ -125,9 +128,13 @@ export class Session extends Printable implements Lease {
       connection,
       { ...lease, grantedUs },
       {
-        onLost: (status) => lost.abort(connection.errorOf(status)),
+        onLost: (status) => {
+          caller.expiries.delete(this.renewal);
+          lost.abort(connection.errorOf(status));
+        },
       },
     );
+    caller.expiries.add(this.renewal);
   }
 
   toJSON(): object {
@@ -141,6 +148,7 @@ export class Session extends Printable implements Lease {
   /** No longer kept alive; the lease ends by itself, and what stands on it. */
   leave(): void {
     this.renewal.stop();
+    this.caller.expiries.delete(this.renewal);
     const message = 'etcdclient: the session was closed';
     this.lost.abort(
       this.caller.connection.errorOf({ code: Code.canceled, message, reason: 'sessionClosed' }),
@@ -150,9 +158,9 @@ export class Session extends Printable implements Lease {
   /** Ends the lease now, and with it what stands on it. */
   async close(given?: RequestOptions): Promise<void> {
     const options = checkOptions(given);
-    const wasOver = this.signal.aborted;
+    this.isRevocationDue ||= !this.renewal.isStopped;
     this.leave();
-    if (wasOver) return;
+    if (!this.isRevocationDue) return;
     const { signal, ...rest } = options;
     try {
       // The session's own signal has just aborted, and must not cancel the revocation.
@@ -161,6 +169,7 @@ export class Session extends Printable implements Lease {
       // A revocation that was resent to another member may have been applied already.
       if (!(error instanceof EtcdError && error.reason === 'leaseNotFound')) throw error;
     }
+    this.isRevocationDue = false;
   }
 }
 

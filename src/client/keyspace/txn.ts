@@ -13,7 +13,7 @@ import {
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import type { Key, Keys, KeySpace } from '../calls/keys.js';
 import { kvMethods } from '../../wire/gen/methods.js';
-import type { LeaseRef, Operation, Value } from '../calls/operations.js';
+import type { LeaseLike, Operation, Value } from '../calls/operations.js';
 import {
   arrayOf,
   asBytes,
@@ -28,6 +28,7 @@ import {
   rejectArgument,
 } from '../calls/arguments.js';
 import { sendReads } from './reads.js';
+import { retained } from '../calls/ownership.js';
 
 export type Operations = readonly Operation<unknown>[];
 export type Results<Steps extends Operations> = {
@@ -56,7 +57,7 @@ export interface Operands {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly value: Value;
-  readonly lease: LeaseRef;
+  readonly lease: LeaseLike;
 }
 
 /** `compare('a', 'version', '=', 3)`. A key that does not exist has version and revisions 0. */
@@ -72,9 +73,10 @@ export function compare<Target extends keyof Operands>(
     result: RELATIONS[isEquality ? '=' : asRelation(relation, 'operator')],
     target: TARGETS[field],
     // `found?.modRevision` of a missing key is undefined, and compares as 0.
-    [field]: OPERANDS[field](field === 'value' ? operand : (operand ?? 0), 'operand'),
+    [field]: OPERANDS[field](field === 'value' ? retained(operand) : (operand ?? 0), 'operand'),
   };
-  return (space) => newCompare({ ...fields, ...space.range(keys) });
+  const ownKeys = retained(keys);
+  return (space) => newCompare({ ...fields, ...space.range(ownKeys) });
 }
 
 const OPERANDS: Checks = {

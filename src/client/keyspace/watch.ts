@@ -9,7 +9,7 @@
 import type { WatchCreateRequest, WatchResponse } from '../../wire/gen/etcdserverpb.js';
 import { decodeWatchResponse, FilterType } from '../../wire/gen/etcdserverpb.js';
 import { type Event, newKeyValue } from '../../wire/gen/mvccpb.js';
-import { CANCELED } from '../calls/statuses.js';
+import { CANCELED, TIMED_OUT } from '../calls/statuses.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { rejection } from '../calls/etcd-error.js';
 import { Inbox } from '../calls/inbox.js';
@@ -18,8 +18,12 @@ import { KeyValue, keyValueOf } from '../calls/key-value.js';
 import type { Keys, KeySpace } from '../calls/keys.js';
 import { Watcher } from '../streams/watcher.js';
 import { asBoolean, asInteger, checkOptions, oneOf, REQUEST_CHECKS } from '../calls/arguments.js';
+import { withOwnBytes } from '../calls/ownership.js';
+import { inCurrentContext } from '../../host/async-context.js';
 
 export interface WatchOptions extends RequestOptions {
+  /** Limits the wait until the server has created the watch. There is no limit by default. */
+  readonly timeoutMs?: number | undefined;
   /** The first revision that is told; changes from now on if not given. */
   readonly fromRevision?: number | undefined;
   /** Events tell also what was there before. */
@@ -65,9 +69,24 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
   constructor(
     caller: Caller,
     request: Partial<WatchCreateRequest>,
-    { signal, requireLeader = false }: RequestOptions,
+    { signal, requireLeader = false, timeoutMs = Number.POSITIVE_INFINITY }: RequestOptions,
+    decode = (bytes: Uint8Array): WatchResponse => withOwnBytes(decodeWatchResponse(bytes)),
   ) {
     const { connection } = caller;
+    const expire = (): void => {
+      this.watcher.cancel();
+      this.inbox.finish(connection.errorOf(TIMED_OUT));
+      this.refuse(connection.errorOf(TIMED_OUT));
+    };
+    const timer =
+      timeoutMs === Number.POSITIVE_INFINITY
+        ? undefined
+        : connection.host.timers.after(timeoutMs, expire);
+    const release = connection.host.hold?.();
+    const endWait = (): void => {
+      timer?.cancel();
+      release?.();
+    };
     const source = {
       pause: () => this.watcher.pause(),
       resume: () => this.watcher.resume(),
@@ -80,17 +99,23 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
     let begin: (revision: number) => void = () => undefined;
     this.begun = new Promise((resolve, reject) => {
       begin = resolve;
-      this.refuse = (error) =>
+      this.refuse = (error) => {
+        endWait();
         void rejection(error).then(resolve, () => {
           // The loop reports the error too. An earlier handler would hide the caller's frames.
           this.begun.catch(() => undefined);
           reject(error);
         });
+      };
     });
     this.watcher = new Watcher(connection, request, caller.optionsOf({ requireLeader }, false), {
-      decode: decodeWatchResponse,
-      onBegin: (revision) => begin(revision),
-      onAgain: () => this.onResume(),
+      decode,
+      onBegin: (revision) => {
+        endWait();
+        begin(revision);
+      },
+      // An exception becomes an unhandled rejection, and leaves the connection intact.
+      onAgain: inCurrentContext(async () => this.onResume()),
       onResponse: (response) => {
         caller.observe(response.header?.revision);
         this.inbox.put(response);
@@ -140,7 +165,7 @@ export class Watch implements AsyncIterable<WatchBatch> {
       ...{ startRevision: fromRevision, prevKv: previous, progressNotify: progress },
       filters: only === undefined ? [] : [only === 'put' ? FilterType.nodelete : FilterType.noput],
     };
-    this.responses = new ResponseWatch(caller, request, options);
+    this.responses = new ResponseWatch(caller, request, options, decodeWatchResponse);
   }
 
   /** Resolves with the first revision that is told, once the server watches. */

@@ -7,7 +7,7 @@ import type { Caller, RequestOptions } from '../calls/calls.js';
 import { clientError } from '../calls/etcd-error.js';
 import type { KeySpace } from '../calls/keys.js';
 import { type Lock, tryLock } from './lock.js';
-import { checkPutOptions, del, type LeaseRef, type Operation, put } from '../calls/operations.js';
+import { checkPutOptions, del, type LeaseLike, type Operation, put } from '../calls/operations.js';
 import { Recipe } from './recipe.js';
 import { missing } from '../keyspace/txn.js';
 import { bounded, persistently, remaining, withDeadline } from '../calls/waits.js';
@@ -15,7 +15,7 @@ import { bounded, persistently, remaining, withDeadline } from '../calls/waits.j
 /** Blocks its waiters for as long as one key exists. */
 export class Barrier extends Recipe {
   /** Fails with `keyExists` if the barrier is held. A lease releases it when it expires. */
-  async hold(options?: RequestOptions & { readonly lease?: LeaseRef | undefined }): Promise<void> {
+  async hold(options?: RequestOptions & { readonly lease?: LeaseLike | undefined }): Promise<void> {
     const { name } = this;
     const { lease, ...rest } = checkPutOptions(options, { lease: asReference, ...REQUEST_CHECKS });
     if (await this.writeIf(missing(name), [put(name, '', { lease })], rest)) return;
@@ -73,6 +73,7 @@ export class DoubleBarrier extends Recipe {
       key: space.key(this.uniqueKey('waiters/')),
       prefix: space.key(this.waiters.prefix),
       capacity: count,
+      space,
     };
     const own = await tryLock(caller, queue, { timeoutMs: Number.POSITIVE_INFINITY, ...options });
     if (own === undefined) {
@@ -117,7 +118,12 @@ export class DoubleBarrier extends Recipe {
     if (oldest?.createRevision === own.revision)
       await this.writeAs(own, del(this.readyKey), limits);
     await bounded(this.caller, own.unlock({ timeoutMs: Number.POSITIVE_INFINITY }), limits);
-    await this.readUntil(this.waiters, query, ({ kvs }) => kvs.length === 0);
+    for (;;) {
+      const [last] = (await this.read(this.waiters, query)).kvs;
+      if (last === undefined) return;
+      // Watching the whole range would wake every participant for each one that leaves.
+      await this.readUntil(last.keyBytes, query, ({ kvs }) => kvs.length === 0);
+    }
   }
 
   /** Guarded, so that a delayed attempt cannot affect the next round. */

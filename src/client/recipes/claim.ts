@@ -5,15 +5,17 @@
 
 import { Code } from '../../base/errors.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../../base/limits.js';
-import type { ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
+import type { CallOptions, ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { watchDeletion } from '../streams/deletion-watch.js';
 import { keyQueueOf } from './key-queue.js';
-import { keyOf, type LineOptions, type Place, PlaceInLine, removeKey } from '../streams/line.js';
+import { keyOf, type LineOptions, type Place, PlaceInLine, releaseKey } from '../streams/line.js';
 import type { Session } from '../keyspace/session.js';
-import { rejection } from '../calls/etcd-error.js';
-import { bounded, onAbort } from '../calls/waits.js';
+import { hasReason, rejection, type EtcdError } from '../calls/etcd-error.js';
+import { bounded } from '../calls/waits.js';
+import { onAbort, newLifetime } from '../calls/signals.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
+import type { KeySpace } from '../calls/keys.js';
 
 const RELEASED: ClientStatus = {
   reason: 'released',
@@ -30,6 +32,7 @@ const LOCKED: ClientStatus = {
 export interface ClaimOptions extends Omit<LineOptions, 'lease' | 'call'> {
   /** Fails with `locked` instead of waiting. */
   readonly isTry?: boolean;
+  readonly space: KeySpace;
 }
 
 export class Claim {
@@ -37,11 +40,15 @@ export class Claim {
   private readonly session: Session;
   private readonly options: LineOptions & ClaimOptions;
   private readonly key: string;
-  private readonly lost = new AbortController();
+  private readonly lost = newLifetime(() => this.session.signal.aborted);
+  private call: CallOptions = {};
+  /** Why it ended before its release, if it did. */
+  loss: unknown = undefined;
   private line: PlaceInLine | undefined = undefined;
   private place: Place | undefined = undefined;
   private watch: ClientCall | undefined = undefined;
   private unsubscribe: (() => void) | undefined = undefined;
+  private removal: Promise<GrpcStatus | undefined> | undefined = undefined;
   private onWon: ((place: Place) => void) | undefined = undefined;
 
   constructor(caller: Caller, session: Session, line: ClaimOptions) {
@@ -55,17 +62,25 @@ export class Claim {
     return this.lost.signal;
   }
 
+  /** Without the prefix of its scope. */
+  get scopedKey(): string {
+    return this.key.slice(this.options.space.prefix.length);
+  }
+
   /** Resolves at the head of the wait queue. Deletes the key if it rejects. */
   async acquire(options: RequestOptions): Promise<Place> {
     const { caller, session, signal } = this;
+    caller.expiries.check();
     session.signal.throwIfAborted();
     options.signal?.throwIfAborted();
     if (this.options.isTry && keyQueueOf(caller.connection).isContended(this.key)) {
       throw caller.connection.errorOf(LOCKED);
     }
+    this.call = caller.optionsOf({ requireLeader: options.requireLeader }, false);
+    let stopListening = (): void => undefined;
     const won = new Promise<Place>((resolve, reject) => {
       this.onWon = resolve;
-      signal.addEventListener('abort', () => reject(signal.reason));
+      stopListening = onAbort(signal, () => reject(signal.reason));
     });
     this.unsubscribe = onAbort(session.signal, () => {
       this.abort(session.signal.reason);
@@ -80,32 +95,38 @@ export class Claim {
     } catch (error) {
       await this.release({ timeoutMs: CLIENT_CLEANUP_WAIT_MS }).catch(() => undefined);
       return rejection(error);
+    } finally {
+      stopListening();
     }
   }
 
   /** Deletes the key. If the wait ends first, the deletion continues in the background. */
   async release(options: RequestOptions): Promise<void> {
     const { caller } = this;
+    const wasHeld = !this.signal.aborted;
+    if (!wasHeld && !hasReason(this.signal.reason, 'released')) this.loss = this.signal.reason;
     this.abort(caller.connection.errorOf(RELEASED));
-    // Only the timeout applies: the caller's signal may be the one that was just aborted.
-    const limits = caller.optionsOf(options, true);
-    const status = await bounded(caller, this.remove(), limits);
+    const status = await bounded(caller, this.remove(wasHeld), releaseLimits(caller, options));
     if (status !== undefined && status.code !== Code.ok) throw caller.connection.errorOf(status);
   }
 
   private readonly start = (): void => {
     const { connection } = this.caller;
     if (this.session.signal.aborted) return;
-    this.line = new PlaceInLine(connection, this.options, {
-      onWait: () => {
-        if (this.options.isTry) this.abort(connection.errorOf(LOCKED));
+    this.line = new PlaceInLine(
+      connection,
+      { ...this.options, call: this.call },
+      {
+        onWait: () => {
+          if (this.options.isTry) this.abort(connection.errorOf(LOCKED));
+        },
+        onUncertain: () => keyQueueOf(connection).sweepUntil(this.key, this.session.signal),
+        onEnd: (status, place) => {
+          if (place === undefined) this.abort(connection.errorOf(status));
+          else this.hold(place);
+        },
       },
-      onUncertain: () => keyQueueOf(connection).sweepUntil(this.key, this.session.signal),
-      onEnd: (status, place) => {
-        if (place === undefined) this.abort(connection.errorOf(status));
-        else this.hold(place);
-      },
-    });
+    );
   };
 
   private hold(place: Place): void {
@@ -115,14 +136,16 @@ export class Claim {
     if (this.signal.aborted) return;
     const watched = { key, createRevision, seenAt: won?.revision ?? createRevision };
     this.watch = watchDeletion(connection, watched, {}, (failure) => {
-      const message = `etcdclient: the key ${JSON.stringify(key)} was deleted, or its lease expired or was revoked`;
-      this.abort(
-        connection.errorOf(failure ?? { code: Code.notFound, message, reason: 'lockLost' }),
-      );
+      this.abort(failure === undefined ? this.deletionError() : connection.errorOf(failure));
       if (failure === undefined) this.leaveQueue();
       else void this.remove();
     });
     this.onWon?.(place);
+  }
+
+  private deletionError(): EtcdError {
+    const message = `etcdclient: the key ${JSON.stringify(this.key)} was deleted, or its lease expired or was revoked`;
+    return this.caller.connection.errorOf({ code: Code.notFound, message, reason: 'lockLost' });
   }
 
   private abort(reason: unknown): void {
@@ -131,19 +154,30 @@ export class Claim {
     this.lost.abort(reason);
   }
 
-  private remove(): Promise<GrpcStatus | undefined> {
-    return new Promise((resolve) => {
-      const done = (status?: GrpcStatus): void => {
+  /** Concurrent releases share one deletion, so that neither mistakes the other for a loss. */
+  private remove(wasHeld = false): Promise<GrpcStatus | undefined> {
+    this.removal ??= new Promise<GrpcStatus | undefined>((resolve) => {
+      const done = (status?: GrpcStatus, wasGone = false): void => {
+        if (wasHeld && wasGone) this.loss = this.deletionError();
         this.leaveQueue();
         resolve(status);
       };
-      if (this.place !== undefined) removeKey(this.caller.connection, this.place, done);
+      if (this.place !== undefined) releaseKey(this.caller.connection, this.place, done);
       else if (this.line !== undefined) this.line.leave(done);
       else done();
+    }).finally(() => {
+      this.removal = undefined;
     });
+    return this.removal;
   }
 
   private leaveQueue(): void {
     keyQueueOf(this.caller.connection).leave(this.key, this.start);
   }
+}
+
+/** Ignores a signal that has aborted already: it is that of the work, or derived from the lock's. */
+export function releaseLimits(caller: Caller, options: RequestOptions): RequestOptions {
+  const { timeoutMs, signal } = caller.withTimeout(options);
+  return { timeoutMs, signal: signal?.aborted ? undefined : signal };
 }

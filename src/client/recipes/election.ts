@@ -15,17 +15,23 @@ import { Inbox } from '../calls/inbox.js';
 import { KeyValue, keyValueOf } from '../calls/key-value.js';
 import type { Key, KeySpace } from '../calls/keys.js';
 import { LeaderWatch } from '../streams/leader-watch.js';
-import { headRequest, type Place } from '../streams/line.js';
-import { changePlace, isStanding } from './lock.js';
+import { headRequest, type Place, ifStanding } from '../streams/line.js';
+import { isStanding } from './lock.js';
 import { kvMethods } from '../../wire/gen/methods.js';
 import { bytesOf, unlessIndex, type Value } from '../calls/operations.js';
 import { asSession, type Session } from '../keyspace/session.js';
 import type { Condition } from '../keyspace/txn.js';
-import { checkOptions } from '../calls/arguments.js';
+import { checkOptions, asBoolean, asFunction, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
 import { Printable } from '../calls/printable.js';
+import { fromLatin1 } from '../../base/bytes.js';
+import { type Bytes, withOwnBytes } from '../calls/ownership.js';
+import { LEADER_CHECKS, LeaderLoop, type LeaderOptions } from './leader-loop.js';
 
 const NOT_LEADER: ClientStatus = { code: 2, reason: 'lockLost', message: 'election: not leader' };
+/** Not quick: a put that moves to a second member could be applied again later, over a newer value. */
+const PROCLAIM = { ...kvMethods.txn, isRepeatable: true, isQuick: false };
+const OBSERVE_CHECKS = { vacancies: asBoolean, ...REQUEST_CHECKS };
 
 export class Election {
   private readonly caller: Caller;
@@ -45,9 +51,34 @@ export class Election {
     options: RequestOptions = {},
   ): Promise<Leadership> {
     asSession(session, 'session');
-    const line = { prefix: this.prefix, value: bytesOf(value), replacesValue: true };
-    const claim = new Claim(this.caller, session, line);
+    const claim = this.claim(session, bytesOf(value));
     return new Leadership(this.caller, claim, await claim.acquire(checkOptions(options)), session);
+  }
+
+  /**
+   * Campaigns, runs `work` as the leader, and campaigns again once that run has ended. Resolves after
+   * `options.signal` has aborted or the client was closed. Rejects with an error that a retry cannot fix.
+   */
+  async runWhileLeader(
+    value: Value,
+    work: (leadership: Leadership) => unknown,
+    options?: LeaderOptions,
+  ): Promise<void> {
+    const { caller, prefix } = this;
+    const bytes = bytesOf(value);
+    asFunction(work, 'work');
+    const loop = new LeaderLoop(caller, checkOptions(options, LEADER_CHECKS), {
+      prefix,
+      claim: (session) => this.claim(session, bytes),
+      work: ({ claim, place, session }, signal) =>
+        work(new Leadership(caller, claim, place, session, signal)),
+    });
+    await loop.run();
+  }
+
+  private claim(session: Session, value: Uint8Array): Claim {
+    const { caller, space, prefix } = this;
+    return new Claim(caller, session, { space, prefix, value, replacesValue: true });
   }
 
   /** The leader's key and value; undefined: nobody leads. */
@@ -58,23 +89,33 @@ export class Election {
   }
 
   /** The leader now, and each new one or new value, for `for await`. */
-  observe(
-    options: { readonly signal?: AbortSignal | undefined } = {},
-  ): AsyncIterableIterator<KeyValue> {
-    return this.follow(
+  observe(options: {
+    readonly signal?: AbortSignal | undefined;
+    readonly vacancies: boolean;
+  }): AsyncIterableIterator<KeyValue | undefined>;
+  observe(options?: { readonly signal?: AbortSignal | undefined }): AsyncIterableIterator<KeyValue>;
+  observe(given?: {
+    readonly signal?: AbortSignal | undefined;
+    readonly vacancies?: boolean;
+  }): AsyncIterableIterator<KeyValue | undefined> {
+    const { signal, vacancies } = checkOptions(given, OBSERVE_CHECKS);
+    return this.follow<KeyValue | undefined>(
       (_header, leader) => new KeyValue(leader, this.space.prefix),
-      checkOptions(options),
+      { signal, vacancy: vacancies ? () => undefined : undefined },
     );
   }
 
   /** The same in etcd's messages: the leader's key as a read would bring it. */
   observeResponses(): AsyncIterableIterator<RangeResponse> {
-    return this.follow((header, leader) => newRangeResponse({ header, kvs: [leader] }), {});
+    return this.follow(
+      (header, leader) => newRangeResponse({ header, kvs: [withOwnBytes({ ...leader })] }),
+      {},
+    );
   }
 
   private follow<Item>(
     itemOf: (header: ResponseHeader, leader: Message) => Item,
-    options: { readonly signal?: AbortSignal },
+    options: { readonly signal?: AbortSignal; readonly vacancy?: () => Item },
   ): AsyncIterableIterator<Item> {
     const { connection } = this.caller;
     const source = {
@@ -83,12 +124,20 @@ export class Election {
       cancel: () => watch.cancel(),
     };
     const inbox = new Inbox<Item>(source, options.signal);
+    let isVacant = false;
     const watch = new LeaderWatch(
       connection,
       this.prefix,
       {},
       {
-        onLeader: (header, leader) => inbox.put(itemOf(header, leader)),
+        onLeader: (header, leader) => {
+          isVacant = false;
+          inbox.put(itemOf(header, leader));
+        },
+        onVacant: () => {
+          if (options.vacancy && !isVacant) inbox.put(options.vacancy());
+          isVacant = true;
+        },
         onEnd: (status) => inbox.finish(connection.errorOf(status)),
       },
     );
@@ -111,16 +160,21 @@ export class Leadership extends Printable {
   private readonly session: Session;
   private readonly claim: Claim;
 
-  constructor(caller: Caller, claim: Claim, place: Place, session: Session) {
+  constructor(caller: Caller, claim: Claim, place: Place, session: Session, signal = claim.signal) {
     super();
     this.claim = claim;
     this.caller = caller;
     this.place = place;
     this.session = session;
-    this.key = place.key;
+    this.key = claim.scopedKey;
     this.revision = place.revision;
-    this.signal = claim.signal;
+    this.signal = signal;
     this.isHeld = isStanding(place);
+  }
+
+  /** The key in a form that `kv` accepts, also if it is not ASCII. */
+  get keyBytes(): Bytes {
+    return fromLatin1(this.key) as Bytes;
   }
 
   toJSON(): object {
@@ -135,13 +189,13 @@ export class Leadership extends Printable {
   async proclaim(value: Value, options: RequestOptions = {}, mapped?: never): Promise<void> {
     const put = { key: this.place.key, value: bytesOf(value), lease: this.session.id };
     const operation = newRequestOp({ requestPut: newPutRequest(put) });
-    const isLeader = await changePlace(
-      this.caller,
-      this.place,
-      operation,
-      checkOptions(unlessIndex(options, mapped)),
+    const limits = this.caller.withTimeout(checkOptions(unlessIndex(options, mapped)));
+    const { succeeded } = await this.caller.unary(
+      PROCLAIM,
+      ifStanding(this.place, operation),
+      limits,
     );
-    if (!isLeader) throw this.caller.connection.errorOf(NOT_LEADER);
+    if (!succeeded) throw this.caller.connection.errorOf(NOT_LEADER);
   }
 
   /** The next one leads. Harmless when the leadership was lost. */

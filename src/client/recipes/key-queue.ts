@@ -11,7 +11,7 @@ import { decodeWatchResponse, FilterType } from '../../wire/gen/etcdserverpb.js'
 import type { CallPort } from '../calls/call-port.js';
 import { removeKey } from '../streams/line.js';
 import { readRange } from '../streams/read-range.js';
-import { onAbort } from '../calls/waits.js';
+import { onAbort } from '../calls/signals.js';
 import { Watcher } from '../streams/watcher.js';
 
 const queues = new WeakMap<CallPort, KeyQueue>();

@@ -7,31 +7,44 @@
 // hand `signal` to the work, and let what it changes check the fence: in etcd by `lock.isHeld` as a
 // condition of the transaction, elsewhere by refusing a `revision` lower than one seen before.
 
-import { newCompare, type RequestOp } from '../../wire/gen/etcdserverpb.js';
-import { EMPTY_BYTES } from '../../base/bytes.js';
+import { newCompare } from '../../wire/gen/etcdserverpb.js';
+import { EMPTY_BYTES, fromLatin1 } from '../../base/bytes.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../../base/limits.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
-import { Claim, type ClaimOptions } from './claim.js';
-import { guarded, type Place } from '../streams/line.js';
+import { Claim, type ClaimOptions, releaseLimits } from './claim.js';
+import { type Place } from '../streams/line.js';
 import {
   asSession,
   openSession,
   SESSION_CHECKS,
-  type Session,
+  Session,
   type SessionOptions,
 } from '../keyspace/session.js';
 import type { Condition } from '../keyspace/txn.js';
 import { remaining } from '../calls/waits.js';
-import { checkOptions } from '../calls/arguments.js';
+import { checkOptions, asReference, type Checks } from '../calls/arguments.js';
 import { Printable } from '../calls/printable.js';
-import { hasReason, rejection } from '../calls/etcd-error.js';
+import { hasReason } from '../calls/etcd-error.js';
+import type { Bytes } from '../calls/ownership.js';
 
 export interface LockOptions extends SessionOptions {
   /** The lock stands on this session; one of its own if not given. */
   readonly session?: Session | undefined;
+  /** An existing lease, which is renewed until the release, and never revoked. */
+  readonly lease?: SessionOptions['lease'];
 }
 
-export const LOCK_CHECKS = { session: asSession, ...SESSION_CHECKS };
+export const LOCK_CHECKS: Checks = {
+  session: asSession,
+  ...SESSION_CHECKS,
+  lease: (value, name) => (isOpenSession(value) ? value : asReference(value, name)),
+};
+
+function isOpenSession(lease: unknown): lease is Session {
+  return lease instanceof Session && !lease.signal.aborted;
+}
+
+type Release = (options: RequestOptions) => Promise<void>;
 
 export class Lock extends Printable {
   /** The key that stands for the lock while it is held; one character a byte. */
@@ -45,17 +58,27 @@ export class Lock extends Printable {
   /** For transactions that may only happen under the lock. */
   readonly isHeld: Condition;
   private readonly claim: Claim;
-  private readonly ownSession: Session | undefined;
+  private readonly release: Release;
 
-  constructor(claim: Claim, place: Place, ownSession: Session | undefined) {
+  constructor(claim: Claim, place: Place, release: Release) {
     super();
     this.claim = claim;
-    this.ownSession = ownSession;
-    this.key = place.key;
+    this.release = release;
+    this.key = claim.scopedKey;
     this.revision = place.revision;
     this.heldFrom = place.won?.revision ?? place.revision;
     this.signal = claim.signal;
     this.isHeld = isStanding(place);
+  }
+
+  /** After `unlock`: throws if the lock had been lost by then. */
+  static throwIfLost({ claim }: Lock): void {
+    if (claim.loss !== undefined) throw claim.loss;
+  }
+
+  /** The key in a form that `kv` accepts, also if it is not ASCII. */
+  get keyBytes(): Bytes {
+    return fromLatin1(this.key) as Bytes;
   }
 
   toJSON(): object {
@@ -68,37 +91,13 @@ export class Lock extends Printable {
 
   /** The next one may go on. Harmless when the lock was lost. */
   async unlock(given?: RequestOptions): Promise<void> {
-    const options = checkOptions(given);
-    try {
-      await this.claim.release(options);
-    } catch (error) {
-      this.ownSession?.leave();
-      throw error;
-    }
-    await endQuietly(this.ownSession, {});
+    await this.release(checkOptions(given));
   }
 }
 
 /** The key exists as it was made: nobody has come after. */
 export function isStanding({ key, revision: createRevision }: Place): Condition {
   return () => newCompare({ key, target: 1, createRevision });
-}
-
-/** Resolves with whether the key was still the one of this place. */
-export function changePlace(
-  caller: Caller,
-  place: Place,
-  operation: RequestOp,
-  options: RequestOptions,
-): Promise<boolean> {
-  return new Promise((resolve) => {
-    const { connection } = caller;
-    const settled = caller.optionsOf(options, true);
-    guarded(connection, place, operation, settled, (status, answer) => {
-      if (answer === undefined) resolve(rejection(connection.errorOf(status)));
-      else resolve(answer.succeeded);
-    });
-  });
 }
 
 export type LockQueue = Omit<ClaimOptions, 'value' | 'replacesValue'>;
@@ -124,20 +123,30 @@ export async function acquireLock(
 ): Promise<Lock> {
   const line = { ...queue, value: EMPTY_BYTES, replacesValue: false };
   const startUs = caller.connection.host.clock.monotonicUs();
-  const session = options.session ?? (await openSession(caller, options));
-  const ownSession = options.session === undefined ? session : undefined;
+  const shared = options.session ?? (isOpenSession(options.lease) ? options.lease : undefined);
+  const session = shared ?? (await openSession(caller, options));
+  const endSession: Release = async (limits) => {
+    if (shared !== undefined) return;
+    // The caller's lease may have other keys.
+    if (options.lease !== undefined) session.leave();
+    // A lease that cannot be revoked expires by itself.
+    else await session.close(limits).catch(() => undefined);
+  };
+  const claim = new Claim(caller, session, line);
+  const release: Release = async (limits) => {
+    const releaseUs = caller.connection.host.clock.monotonicUs();
+    try {
+      await claim.release(limits);
+    } catch (error) {
+      if (shared === undefined) session.leave();
+      throw error;
+    }
+    await endSession(remaining(caller, releaseLimits(caller, limits), releaseUs));
+  };
   try {
-    const claim = new Claim(caller, session, line);
-    return new Lock(claim, await claim.acquire(remaining(caller, options, startUs)), ownSession);
+    return new Lock(claim, await claim.acquire(remaining(caller, options, startUs)), release);
   } catch (error) {
-    // The caller's own lease may hold other keys.
-    if (options.lease !== undefined) ownSession?.leave();
-    else await endQuietly(ownSession, { timeoutMs: CLIENT_CLEANUP_WAIT_MS });
+    await endSession({ timeoutMs: CLIENT_CLEANUP_WAIT_MS });
     throw error;
   }
-}
-
-/** A session that was lost has ended already, or will by itself. */
-async function endQuietly(session: Session | undefined, options: RequestOptions): Promise<void> {
-  await session?.close(options).catch(() => undefined);
 }

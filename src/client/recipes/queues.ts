@@ -8,7 +8,7 @@ import { checkOptions, numberWhere } from '../calls/arguments.js';
 import type { RequestOptions } from '../calls/calls.js';
 import { clientError } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
-import { bytesOf, del, put, type Value } from '../calls/operations.js';
+import { bytesOf, del, put, type Value, type ListOptions } from '../calls/operations.js';
 import { Recipe } from './recipe.js';
 import { compare } from '../keyspace/txn.js';
 import { withDeadline } from '../calls/waits.js';
@@ -36,15 +36,27 @@ abstract class Consumable extends Recipe {
   private take(options: RequestOptions, waits: boolean): Promise<KeyValue | undefined> {
     return withDeadline(this.caller, options, undefined, async (limits) => {
       const query = { sortBy: this.sortBy, limit: 1, ...limits };
-      for (;;) {
-        const head = await this.readUntil(this.items, query, ({ count }) => count > 0 || !waits);
-        const [item] = head.kvs;
-        if (item === undefined) return undefined;
-        const isUnclaimed = compare(item.keyBytes, 'modRevision', '=', item.modRevision);
-        // Without the caller's limits, because cancelling the deletion could lose the item.
-        if (await this.writeIf(isUnclaimed, [del(item.keyBytes)], {})) return item;
-      }
+      const { order } = this.caller;
+      // A call that must fail or return at once never queues behind one that waits.
+      const subject = `dequeue ${waits} ${limits.requireLeader} ${this.space.key(this.name)}`;
+      if (!waits && order.isBusy(subject) && (await this.read(this.items, query)).count === 0)
+        return undefined;
+      return order.run(subject, limits.signal, () => this.takeFirst(query, waits));
     });
+  }
+
+  private async takeFirst(
+    query: ListOptions & RequestOptions,
+    waits: boolean,
+  ): Promise<KeyValue | undefined> {
+    for (;;) {
+      const head = await this.readUntil(this.items, query, ({ count }) => count > 0 || !waits);
+      const [item] = head.kvs;
+      if (item === undefined) return undefined;
+      const isUnclaimed = compare(item.keyBytes, 'modRevision', '=', item.modRevision);
+      // Without the caller's limits, because cancelling the deletion could lose the item.
+      if (await this.writeIf(isUnclaimed, [del(item.keyBytes)], {})) return item;
+    }
   }
 }
 
@@ -66,19 +78,21 @@ export class PriorityQueue extends Consumable {
     const level = `${this.name}/${String(asPriority(priority, 'priority')).padStart(5, '0')}`;
     // Every producer of the level writes this key, which detects a race for the sequence number.
     const guard = `__${level}`;
-    await withDeadline(
-      caller,
-      caller.withTimeout(checkOptions(options)),
-      undefined,
-      async (limits) => {
-        const query = { descending: true, limit: 1, keysOnly: true, ...limits };
-        for (;;) {
-          const { kvs, revision } = await this.read({ prefix: `${level}/` }, query);
-          const key = `${level}/${nextSequence(kvs[0])}`;
-          const isUncontested = compare(guard, 'modRevision', '<', revision + 1);
-          if (await this.writeIf(isUncontested, [put(guard, ''), put(key, bytes)], limits)) return;
-        }
-      },
+    await withDeadline(caller, caller.withTimeout(checkOptions(options)), undefined, (limits) =>
+      caller.order.run(
+        `enqueue ${limits.requireLeader} ${this.space.key(level)}`,
+        limits.signal,
+        async () => {
+          const query = { descending: true, limit: 1, keysOnly: true, ...limits };
+          for (;;) {
+            const { kvs, revision } = await this.read({ prefix: `${level}/` }, query);
+            const key = `${level}/${nextSequence(kvs[0])}`;
+            const isUncontested = compare(guard, 'modRevision', '<', revision + 1);
+            if (await this.writeIf(isUncontested, [put(guard, ''), put(key, bytes)], limits))
+              return;
+          }
+        },
+      ),
     );
   }
 }

@@ -19,6 +19,7 @@ import type { KeyValue } from '../calls/key-value.js';
 import { Recipe } from './recipe.js';
 import { openSession, type Session } from '../keyspace/session.js';
 import { persistently, sleep, withDeadline } from '../calls/waits.js';
+import { newLifetime, whileLinked } from '../calls/signals.js';
 
 /** Metadata without a type argument is unchecked, like the result of `JSON.parse`. */
 // biome-ignore lint/suspicious/noExplicitAny: No other type both accepts every value and lets a program read its fields.
@@ -67,7 +68,7 @@ export class Service<Metadata = UntypedMetadata> extends Recipe {
     const value = entryValue(asName(address, 'address'), metadata);
     const entry: Entry = { key: `${this.name}/${id}`, value, ttlSeconds };
     this.space.key(entry.key, 'options.id');
-    const ended = new AbortController();
+    const ended = newLifetime();
     const fail = (error: unknown): void => {
       ended.abort(error);
       entry.session?.close().catch(() => undefined);
@@ -84,7 +85,10 @@ export class Service<Metadata = UntypedMetadata> extends Recipe {
     const close = async (closeOptions?: RequestOptions): Promise<void> => {
       const limits = checkOptions(closeOptions);
       ended.abort(clientError(Code.canceled, 'closed', 'the registration was closed'));
-      await entry.session?.close(limits);
+      // The registration's own signal has just aborted, and must not cancel the removal.
+      await entry.session?.close(
+        limits.signal === ended.signal ? { ...limits, signal: undefined } : limits,
+      );
     };
     return { key: entry.key, signal: ended.signal, close, [Symbol.asyncDispose]: close };
   }
@@ -114,8 +118,8 @@ export class Service<Metadata = UntypedMetadata> extends Recipe {
     for (;;) {
       try {
         if (entry.session?.signal.aborted === false) {
-          await withDeadline(this.caller, { signal }, entry.session.signal, (limits) =>
-            this.readUntil(entry.key, limits, ({ count }) => count === 0),
+          await whileLinked(new AbortController(), [signal, entry.session.signal], (either) =>
+            this.readUntil(entry.key, { signal: either }, ({ count }) => count === 0),
           );
         }
         await this.publish(entry, { signal });
@@ -132,21 +136,22 @@ export class Service<Metadata = UntypedMetadata> extends Recipe {
 export class Discovery<Metadata = UntypedMetadata> {
   private readonly cache: Cache;
   private parsed: readonly ServiceEndpoint<Metadata>[] | undefined;
+  private readonly known = new WeakMap<KeyValue, ServiceEndpoint<Metadata>[]>();
   /** Aborts when the list is closed or fails permanently. */
   readonly signal: AbortSignal;
 
   constructor(cache: Cache) {
     this.cache = cache;
     this.signal = cache.signal;
-    cache.onChange(() => {
+    Cache.setView(cache, () => {
       this.parsed = undefined;
     });
   }
 
-  /** In key order. */
+  /** In key order. All readers share the array until the next change. */
   get endpoints(): readonly ServiceEndpoint<Metadata>[] {
     this.signal.throwIfAborted();
-    this.parsed ??= this.cache.list().flatMap(endpointOf<Metadata>);
+    this.parsed ??= this.cache.list().flatMap((kv) => this.known.get(kv) ?? this.parse(kv));
     return this.parsed;
   }
 
@@ -171,6 +176,12 @@ export class Discovery<Metadata = UntypedMetadata> {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
+  }
+
+  private parse(kv: KeyValue): ServiceEndpoint<Metadata>[] {
+    const found = endpointOf<Metadata>(kv);
+    this.known.set(kv, found);
+    return found;
   }
 }
 

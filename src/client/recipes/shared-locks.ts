@@ -27,7 +27,11 @@ export class ReadWriteLock extends Recipe {
 
   private async acquire(own: string, blocking: string, options?: LockOptions): Promise<Lock> {
     const { caller, space, name } = this;
-    const queue = { key: space.key(this.uniqueKey(own)), prefix: space.key(`${name}/${blocking}`) };
+    const queue = {
+      space,
+      key: space.key(this.uniqueKey(own)),
+      prefix: space.key(`${name}/${blocking}`),
+    };
     return acquireLock(caller, queue, checkOptions(options, LOCK_CHECKS));
   }
 }
@@ -55,6 +59,7 @@ export class Semaphore extends Recipe {
     return {
       key: space.key(this.uniqueKey('')),
       prefix: space.key(`${name}/`),
+      space,
       capacity: this.permits,
     };
   }

@@ -30,7 +30,7 @@ import {
   PUT_CHECKS,
   del,
   get,
-  type LeaseRef,
+  type LeaseLike,
   leaseIdOf,
   type Operation,
   put,
@@ -44,7 +44,8 @@ import {
   oneOf,
   REQUEST_CHECKS,
 } from '../calls/arguments.js';
-import { sleep } from '../calls/waits.js';
+import { sleep, bounded } from '../calls/waits.js';
+import { retained } from '../calls/ownership.js';
 
 /** What each level promises: all reads as of one revision; what may not have changed until then. */
 const ISOLATIONS = {
@@ -53,6 +54,9 @@ const ISOLATIONS = {
   repeatableReads: { isSnapshot: false, comparesReads: true, comparesWrites: false },
   readCommitted: { isSnapshot: false, comparesReads: false, comparesWrites: false },
 } as const;
+
+/** A retry delays the next one at most this long, because its function may hang or wait for that one. */
+const RETRY_PATIENCE_MS = 1000;
 
 const STM_CHECKS = {
   isolation: oneOf(Object.keys(ISOLATIONS)),
@@ -78,7 +82,7 @@ export interface StmResult<Result> {
 export interface Stm {
   /** What this run wrote (its revisions are 0), or else what the store has. */
   get(key: Key): Promise<KeyValue | undefined>;
-  put(key: Key, value: Value, options?: { readonly lease?: LeaseRef | undefined }): void;
+  put(key: Key, value: Value, options?: { readonly lease?: LeaseLike | undefined }): void;
   delete(key: Key): void;
 }
 
@@ -110,13 +114,27 @@ export async function runStm<Result>(
   const options = checkOptions(given, STM_CHECKS);
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
   let reads: readonly Read[] = [];
+  const runOnce = async (): Promise<StmResult<Result> | undefined> => {
+    options.signal?.throwIfAborted();
+    const run = new Run(kv, space, options, await fetch(kv, space, reads, options));
+    const result = await work(run);
+    const committed = await run.commit();
+    if ('revision' in committed) return { result, revision: committed.revision };
+    reads = committed.conflict;
+    return undefined;
+  };
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
     try {
-      const run = new Run(kv, space, options, await fetch(kv, space, reads, options));
-      const result = await work(run);
-      const committed = await run.commit();
-      if ('revision' in committed) return { result, revision: committed.revision };
-      reads = committed.conflict;
+      const outcome =
+        attempt === 1
+          ? await runOnce()
+          : await retryInOrder(
+              caller,
+              await contendedKey(kv, space, reads, options),
+              options,
+              runOnce,
+            );
+      if (outcome !== undefined) return outcome;
     } catch (error) {
       // The revision that this run reads at was compacted meanwhile: a newer one will do.
       if (!(error instanceof EtcdError) || error.reason !== 'compacted') throw error;
@@ -125,6 +143,38 @@ export async function runStm<Result>(
   }
   const message = `etcdclient: the transaction conflicted with concurrent writes in all ${attemptsMax} attempts`;
   throw new EtcdError({ code: Code.aborted, message, reason: 'conflict' });
+}
+
+/** The retries of one client for one key would mostly conflict with each other. */
+function retryInOrder<Outcome>(
+  caller: Caller,
+  key: string,
+  { signal }: RequestOptions,
+  retry: () => Promise<Outcome>,
+): Promise<Outcome> {
+  return new Promise((resolve, reject) => {
+    const run = (): Promise<void> =>
+      bounded(caller, retry().then(resolve, reject), { timeoutMs: RETRY_PATIENCE_MS }).catch(
+        () => undefined,
+      );
+    caller.order.run(`stm ${key}`, signal, run).catch(reject);
+  });
+}
+
+/** A key that has changed since it was read; empty if the conflict was about a write. */
+async function contendedKey(
+  kv: Kv,
+  space: KeySpace,
+  reads: readonly Read[],
+  options: StmOptions,
+): Promise<string> {
+  if (reads.length === 1) return space.key(reads[0].key);
+  const current = await fetch(kv, space, reads, options);
+  for (const { key, found } of reads) {
+    const bytes = space.key(key);
+    if ((await found)?.modRevision !== current?.found.get(bytes)?.modRevision) return bytes;
+  }
+  return '';
 }
 
 class Run implements Stm {
@@ -154,7 +204,8 @@ class Run implements Stm {
     this.snapshot = known === undefined ? undefined : Promise.resolve(known);
   }
 
-  get(key: Key): Promise<KeyValue | undefined> {
+  get(given: Key): Promise<KeyValue | undefined> {
+    const key = retained(given);
     const bytes = this.space.key(key);
     const written = this.writes.get(bytes);
     if (written !== undefined) return Promise.resolve(written.kv);
@@ -167,7 +218,7 @@ class Run implements Stm {
     return found;
   }
 
-  put(key: Key, value: Value, given?: { readonly lease?: LeaseRef | undefined }): void {
+  put(key: Key, value: Value, given?: { readonly lease?: LeaseLike | undefined }): void {
     const options = checkPutOptions(given, { lease: PUT_CHECKS.lease });
     const bytes = this.space.key(key);
     const message = { key: bytes, value: bytesOf(value), lease: leaseIdOf(options.lease) };
@@ -224,7 +275,7 @@ class Run implements Stm {
   private write(bytes: string, write: Write): void {
     // Somebody forgot an await: the write would be lost in silence.
     if (this.hasEnded) throw new Error('cannot write after the transaction callback has returned');
-    this.writes.set(bytes, write);
+    this.writes.set(bytes, { ...write, key: retained(write.key) });
   }
 }
 

@@ -17,18 +17,20 @@ import { interruptible } from '../calls/interruptible.js';
 import type { KeyValue } from '../calls/key-value.js';
 import type { KeySpace } from '../calls/keys.js';
 import { bytesOf, get, list, put, type Value } from '../calls/operations.js';
-import { bounded, onAbort, persistently, remaining } from '../calls/waits.js';
+import { bounded, persistently, remaining } from '../calls/waits.js';
+import { onAbort } from '../calls/signals.js';
 import { type Condition, compare, missing } from '../keyspace/txn.js';
 import { nextEvent } from '../streams/next-event.js';
 import { Recipe } from './recipe.js';
 import { TopicHistory } from './topic-history.js';
 import { DEFAULT_RETENTION, digits, numberIn, TopicKeys } from './topic-keys.js';
 import { topicWriterOf } from './topic-writer.js';
+import type { Bytes } from '../calls/ownership.js';
 
 export interface TopicMessage {
   /** 1 for the first message of the topic, without gaps. */
   readonly sequence: number;
-  readonly value: Uint8Array;
+  readonly value: Bytes;
   readonly text: string;
   json<Parsed = unknown>(): Parsed;
   /** Stores a named subscriber's position now. The loop does that itself before it continues. */
@@ -269,7 +271,7 @@ export class Topic extends Recipe {
         };
         yield {
           sequence,
-          value: message.value,
+          value: message.value.slice(),
           get text() {
             return message.text;
           },

@@ -42,6 +42,7 @@ import { readRange } from './read-range.js';
 import { isTransient, persist } from '../calls/transient.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
 import { watchOnce } from './next-event.js';
+import { joinLocalWaiters, type LocalPlace } from './local-waiters.js';
 
 const TXN: Target = { path: '/etcdserverpb.KV/Txn', isRepeatable: true };
 /** Repeated here rather than by the connection, to report each attempt of unknown outcome. */
@@ -115,14 +116,20 @@ export function guarded(
   options: CallOptions,
   done: (status: GrpcStatus, response: TxnResponse | undefined) => void,
 ): ClientCall {
-  const { key, revision: createRevision } = place;
-  const request = newTxnRequest({
-    compare: [newCompare({ key, target: CREATE_REVISION, createRevision })],
-    success: [operation],
-  });
+  const request = ifStanding(place, operation);
   // A put that is sent to a second member could be applied again later, over a newer value.
   const target = operation.requestPut === undefined ? TXN : { ...TXN, isQuick: false };
   return callWith(port, target, encodeTxnRequest(request), options, decodeTxnResponse, done);
+}
+
+export function ifStanding(
+  { key, revision: createRevision }: Pick<Place, 'key' | 'revision'>,
+  operation: RequestOp,
+): TxnRequest {
+  return newTxnRequest({
+    compare: [newCompare({ key, target: CREATE_REVISION, createRevision })],
+    success: [operation],
+  });
 }
 
 export function removal(key: string): RequestOp {
@@ -136,6 +143,19 @@ export function removeKey(
   done: (status: GrpcStatus) => void,
 ): void {
   persist(port, (end) => guarded(port, place, removal(place.key), {}, end), done);
+}
+
+/** Like `removeKey`. `wasGone` is true only if the first attempt has found the key deleted. */
+export function releaseKey(
+  port: CallPort,
+  place: Place,
+  done: (status: GrpcStatus, wasGone: boolean) => void,
+): void {
+  const bytes = encodeTxnRequest(ifStanding(place, removal(place.key)));
+  callWith(port, JOIN, bytes, {}, decodeTxnResponse, (status, response) => {
+    if (response !== undefined) done(status, !response.succeeded);
+    else removeKey(port, place, (last) => done(last, false));
+  });
 }
 
 function ifUnchanged(key: string, modRevision: number, success: RequestOp[]): TxnRequest {
@@ -160,6 +180,7 @@ export class PlaceInLine {
   private isOver = false;
   private pending: { cancel(): void } | undefined = undefined;
   private ownKeyWatch: ClientCall | undefined = undefined;
+  private localPlace: LocalPlace | undefined = undefined;
   private isRemoved = false;
   /** In-process: the mod revision of this call's last write of the key, or 0. */
   private ownedRevision = 0;
@@ -190,6 +211,7 @@ export class PlaceInLine {
     this.isOver = true;
     this.pending?.cancel();
     this.ownKeyWatch?.cancel();
+    this.localPlace?.leave();
   }
 
   private remove(): void {
@@ -240,6 +262,7 @@ export class PlaceInLine {
         else if (this.isOver) this.remove();
         else this.end(status, undefined);
       },
+      call,
     );
   }
 
@@ -358,6 +381,8 @@ export class PlaceInLine {
       this.pending = watchDeletion(port, { key, createRevision, seenAt }, options.call, done);
       return;
     }
+    this.localPlace ??= joinLocalWaiters(port, `${capacity} ${prefix}`, this.revision);
+    if (this.localPlace.park(() => this.wait())) return;
     // Any of several holders may leave first.
     const deletions = {
       key: prefix,

@@ -5,7 +5,7 @@ import { decodeWatchResponse, type WatchCreateRequest } from '../../wire/gen/etc
 import type { CallPort } from '../calls/call-port.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { type ClientStatus, rejection } from '../calls/etcd-error.js';
-import { bounded } from '../calls/waits.js';
+import { boundedInBackground } from '../calls/waits.js';
 import { Watcher } from './watcher.js';
 
 /** `done` receives no failure after an event, and is not called after `cancel`. */
@@ -34,13 +34,14 @@ export function nextEvent(
   request: Partial<WatchCreateRequest>,
   options: RequestOptions,
 ): Promise<number | undefined> {
+  const call = caller.optionsOf({ requireLeader: options.requireLeader }, false);
   let watch: ClientCall;
   const event = new Promise<number | undefined>((resolve) => {
-    watch = watchOnce(caller.connection, request, {}, (failure) => {
+    watch = watchOnce(caller.connection, request, call, (failure) => {
       if (failure === undefined || failure.compactRevision !== undefined)
         resolve(failure?.compactRevision);
       else resolve(rejection(caller.connection.errorOf(failure)));
     });
   });
-  return bounded(caller, event, options).finally(() => watch.cancel());
+  return boundedInBackground(caller, event, options).finally(() => watch.cancel());
 }

@@ -25,5 +25,6 @@ export function readRange(
     port,
     (end) => callWith(port, RANGE, bytes, options, decodeRangeResponse, end),
     done,
+    options,
   );
 }

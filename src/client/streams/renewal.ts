@@ -59,11 +59,12 @@ export class Renewal {
   private readonly events: RenewalEvents;
   private ttlUs: number;
   /** The lease lives at least until then. */
-  private safeUntilUs: number;
+  safeUntilUs: number;
   /** Oldest first. Events of a stream that is not listed are ignored. */
   private readonly attempts = new Set<Attempt>();
   private readonly tried: Tried = new Set();
   private failures = 0;
+  isStopped = false;
   private timer: TimerHandle | undefined = undefined;
 
   /**
@@ -89,7 +90,13 @@ export class Renewal {
     this.arrange(isKnown ? lease.grantedUs + this.ttlUs / 3 - this.nowUs : 0);
   }
 
+  /** Does not wait for the timer, which is late after a blocked event loop. */
+  checkExpiry(): void {
+    if (!this.isStopped && this.nowUs >= this.safeUntilUs) this.lose(NOT_RENEWED);
+  }
+
   stop(): void {
+    this.isStopped = true;
     shared[RENEWALS]?.delete(this);
     this.timer?.cancel();
     for (const attempt of this.attempts) this.drop(attempt);
@@ -119,10 +126,8 @@ export class Renewal {
   }
 
   private renew(): void {
-    if (this.nowUs >= this.safeUntilUs) {
-      this.lose(NOT_RENEWED);
-      return;
-    }
+    this.checkExpiry();
+    if (this.isStopped) return;
     const [first, second] = this.attempts;
     if (second !== undefined && this.attempts.size >= CLIENT_RENEWAL_ATTEMPTS_MAX)
       this.drop(second);

@@ -130,10 +130,14 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   pause(): void {
     this.isPaused = true;
     this.stream?.pause();
+    // A paused stream does not report its end, so this timer would outlive a closed client.
+    if (this.stream !== undefined) this.timer?.cancel();
   }
 
   resume(): void {
+    const wasPaused = this.isPaused;
     this.isPaused = false;
+    if (wasPaused && this.stream !== undefined) this.arrangeProgress();
     if (!this.isVerifying) this.stream?.resume();
   }
 
@@ -171,8 +175,12 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
     const mayGoOn = isTransient(this.port, status);
     const isLeaderless =
       this.options.metadata !== undefined && status.message.endsWith('no leader');
-    if (mayGoOn && !isLeaderless) this.reopen();
+    if ((mayGoOn && !isLeaderless) || this.renewsToken(status)) this.reopen();
     else this.end(status);
+  }
+
+  private renewsToken(status: GrpcStatus): boolean {
+    return this.refusedTokens++ < TOKENS_MAX && this.port.renewsToken(status);
   }
 
   private reopen(): void {
@@ -241,8 +249,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   private onCanceled(response: Response): void {
     const status = cancelStatus(response);
     // The server has forgotten our token, or the user has changed: once more with a new one.
-    const mayHelp = this.refusedTokens++ < TOKENS_MAX;
-    if (mayHelp && this.port.renewsToken(status)) this.reopen();
+    if (this.renewsToken(status)) this.reopen();
     else this.end(status, response);
   }
 
@@ -280,6 +287,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 
   private arrangeProgress(): void {
+    if (this.isPaused || this.isOver) return;
     this.timer = this.port.host.timers.after(CLIENT_WATCH_PROGRESS_MS, () => {
       if (this.isQuiet) this.stream?.send(PROGRESS);
       this.isQuiet = true;

@@ -4,12 +4,13 @@
 import type { CallOptions, GrpcChannel } from '../../rpc/grpc/grpc-channel.js';
 import { Balance, type BalanceOptions, type ChannelDone } from './balance.js';
 import type { Tried } from '../calls/call-port.js';
-import { type Account, Credentials } from './credentials.js';
+import type { Account, AccountProvider } from './account.js';
+import { Credentials } from './credentials.js';
 
 export interface AccessOptions extends BalanceOptions {
   /** Larger requests of unary calls are not sent; without a word the server decides. */
   readonly sendBytesMax?: number | undefined;
-  readonly account: Account | undefined;
+  readonly account: Account | AccountProvider | undefined;
 }
 
 export class Access {

@@ -23,6 +23,7 @@ import { EndpointHealth } from './endpoint-health.js';
 import { EndpointSilence } from './endpoint-silence.js';
 import type { Endpoint } from '../calls/endpoint.js';
 import { CLOSED } from '../calls/statuses.js';
+import { DeadConnections } from './dead-connections.js';
 
 /** The minimum interval of keepalive pings; servers disconnect clients that ping more (gRPC: 10 s). */
 const CLIENT_PING_INTERVAL_MS_MIN = 10_000;
@@ -54,6 +55,7 @@ export class Balance {
   readonly shared: ChannelShared;
   readonly health: EndpointHealth;
   private readonly silence: EndpointSilence;
+  private readonly dead: DeadConnections<GrpcChannel> | undefined;
   private links: Link[];
   /** Out of use, with calls that still run. */
   private retired: Link[] = [];
@@ -78,6 +80,22 @@ export class Balance {
       moveCalls: (address) => this.health.moveCalls(new Set([address])),
     });
     this.links = options.endpoints.map((endpoint) => new Link(this, endpoint));
+    if (!('keepalive' in keepaliveOf(options))) return;
+    this.dead = new DeadConnections({
+      timers: options.host.timers,
+      channels,
+      dial: (channel, done) =>
+        this.linkOf(channel)?.dialOnce(done) ?? options.host.timers.after(0, () => done(false)),
+      replace: (channel) => {
+        if (this.linkOf(channel) === undefined) return;
+        channel.drain();
+        this.health.moveCalls(new Set([channel.address]));
+      },
+    });
+  }
+
+  private linkOf(channel: GrpcChannel): Link | undefined {
+    return this.links.find((link) => link.ready() === channel);
   }
 
   get endpointCount(): number {
@@ -95,7 +113,10 @@ export class Balance {
     if (!this.hasBegun) this.begin();
     this.silence.onCall();
     const channel = this.find(tried, true) ?? this.find(tried, false);
-    if (channel !== undefined) tried?.add(channel.address);
+    if (channel !== undefined) {
+      tried?.add(channel.address);
+      this.dead?.onCall(channel);
+    }
     if (channel !== undefined || tried === undefined || tried.size === 0) return channel;
     tried.clear();
     return this.pick(tried);
@@ -156,6 +177,7 @@ export class Balance {
     this.isClosed = true;
     this.health.setEnabled(false);
     this.silence.setEnabled(false);
+    this.dead?.close();
     for (const link of [...this.links, ...this.retired]) link.close();
     for (const waiting of [...this.waiting]) waiting.end(undefined, CLOSED);
     this.shared.callWheel.close();
@@ -256,18 +278,46 @@ class Link {
     return undefined;
   }
 
-  connect(): void {
-    if (this.channel !== undefined || this.timer !== undefined || this.isClosed) return;
+  private newChannel(): GrpcChannel {
     const { options, shared } = this.balance;
     const { network, clock, timers, compression } = options.host;
     const { address, authority, tls } = this.endpoint;
-    const channel = new GrpcChannel({
+    return new GrpcChannel({
       ...{ network, clock, timers, compression, address, authority, shared },
       ...(tls === undefined ? {} : { tls }),
       ...keepaliveOf(options),
       connectTimeoutMs: options.connectTimeoutMs,
       receiveBytesMax: options.receiveBytesMax,
     });
+  }
+
+  /** Tests the endpoint with a connection that carries no calls. `done` is not called after `cancel`. */
+  dialOnce(done: (isGreeted: boolean) => void): TimerHandle {
+    const { host, connectTimeoutMs } = this.balance.options;
+    const channel = this.newChannel();
+    let isOver = false;
+    const cancel = (): void => {
+      isOver = true;
+      timer.cancel();
+      host.timers.endOfTurn(() => channel.close());
+    };
+    const end = (isGreeted: boolean): void => {
+      if (isOver) return;
+      cancel();
+      done(isGreeted);
+    };
+    const timer = host.timers.after(connectTimeoutMs, () => end(false));
+    channel.onGreeted(() => end(true));
+    channel.onClose(() => end(false));
+    channel.connect();
+    return { cancel };
+  }
+
+  connect(): void {
+    if (this.channel !== undefined || this.timer !== undefined || this.isClosed) return;
+    const { options } = this.balance;
+    const { timers } = options.host;
+    const channel = this.newChannel();
     this.channel = channel;
     this.open.add(channel);
     let isGreeted = false;

@@ -13,7 +13,7 @@ import { Http2Connection } from '../../wire/http2/connection.js';
 import { listenPort } from '../../rpc/port-sharing.js';
 import type { GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import { RpcWorld } from '../../../test/doubles/rpc-world.js';
-import type { Account } from './credentials.js';
+import type { Account } from './account.js';
 import { Connection } from './connection.js';
 import { parseEndpoint } from '../calls/endpoint.js';
 

@@ -75,6 +75,7 @@ export class Connection implements ClientPort {
   }
 
   errorOf(status: GrpcStatus): EtcdError {
+    if (status instanceof EtcdError) return new EtcdError(status, status.cause);
     const mayBeLost = status.code === Code.unavailable || status.code === Code.deadlineExceeded;
     if (!mayBeLost) return new EtcdError(status);
     const hints = this.failures().map((failure) => connectionHint(failure, OPTION_NAMES));
@@ -100,6 +101,7 @@ export class Connection implements ClientPort {
   }
 
   close(): void {
+    this.access.credentials.close();
     this.access.balance.close();
   }
 }

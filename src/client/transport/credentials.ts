@@ -19,15 +19,12 @@ import type { Balance, ChannelDone } from './balance.js';
 import type { Tried, UnaryDone } from '../calls/call-port.js';
 import { isFromLearner } from '../calls/transient.js';
 import { type SaslAccount, SaslLogin } from './sasl-login.js';
+import { type Account, type AccountProvider, fetchAccount } from './account.js';
+import { EtcdError } from '../calls/etcd-error.js';
+import { CLOSED } from '../calls/statuses.js';
 
 /** A login without a response for this long is also sent to the next endpoint. */
 const CLIENT_LOGIN_HEDGE_MS = 500;
-
-/** A user with a password, or a token that was made elsewhere (JWT) and is never renewed. */
-export type Account =
-  | { readonly user: string; readonly password: string }
-  | { readonly token: string }
-  | SaslAccount;
 
 type Metadata = readonly (readonly [name: string, value: string])[];
 
@@ -39,30 +36,43 @@ const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
 
 export class Credentials {
   private readonly balance: Balance;
-  private readonly login: { readonly user: string; readonly password: string } | undefined;
-  private readonly sasl: SaslAccount | undefined;
+  private login: { readonly user: string; readonly password: string } | undefined;
+  private sasl: SaslAccount | undefined;
   private readonly waiting = new Set<ChannelDone>();
-  private readonly hasGivenToken: boolean;
+  private readonly provider: AccountProvider | undefined;
+  private fetching: AbortController | undefined;
+  private hasGivenToken = false;
+  /** The provider has been called again for the login in progress. */
+  private isSecondLogin = false;
   private isLoggingIn = false;
   /** A call waits for a token first. */
-  isMissing: boolean;
+  isMissing = true;
   /** One object as long as it says the same. */
   metadata: Metadata;
 
-  constructor(balance: Balance, account: Account | undefined) {
+  constructor(balance: Balance, account: Account | AccountProvider | undefined) {
     this.balance = balance;
+    this.metadata = VERSION;
+    balance.health.metadata = VERSION;
+    if (typeof account === 'function') this.provider = account;
+    else this.use(account);
+  }
+
+  close(): void {
+    this.fetching?.abort(new EtcdError(CLOSED));
+  }
+
+  private use(account: Account | undefined): void {
     this.login = account !== undefined && 'user' in account ? account : undefined;
     this.sasl = account !== undefined && 'saslMechanism' in account ? account : undefined;
     this.isMissing = (this.login ?? this.sasl) !== undefined;
-    this.metadata = VERSION;
-    balance.health.metadata = VERSION;
     this.hasGivenToken = !this.sasl && account !== undefined && 'token' in account;
     if (!this.sasl && account !== undefined && 'token' in account) this.setToken(account.token);
   }
 
   /** Whether another token may help. */
   refuses(status: GrpcStatus): boolean {
-    if ((this.login ?? this.sasl) === undefined) return false;
+    if ((this.login ?? this.sasl ?? this.provider) === undefined) return false;
     const { message } = status;
     return (
       message === Errors.invalidAuthToken.message ||
@@ -91,7 +101,7 @@ export class Credentials {
         return;
       }
       pending = this.waitForToken(deadlineUs, done);
-      if (!this.isLoggingIn) this.authenticate(channel);
+      if (!this.isLoggingIn) this.logIn(channel, false);
     });
     return { cancel: () => pending.cancel() };
   }
@@ -117,12 +127,29 @@ export class Credentials {
     return { cancel: leave };
   }
 
+  private logIn(channel: GrpcChannel, isSecond: boolean): void {
+    this.isLoggingIn = true;
+    this.isSecondLogin = isSecond;
+    if (this.provider === undefined) {
+      this.authenticate(channel);
+      return;
+    }
+    this.fetching = new AbortController();
+    fetchAccount(this.provider, this.balance.options.host.timers, this.fetching.signal).then(
+      (account) => {
+        this.use(account);
+        if (this.isMissing) this.authenticate(channel);
+        else this.endLogin(channel, { code: Code.ok, message: '' });
+      },
+      (error: EtcdError) => this.endLogin(undefined, error),
+    );
+  }
+
   /** Every call waits for the login, so a member that is slow to respond is not the only one asked. */
   private authenticate(first: GrpcChannel): void {
     const { user: name, password } = this.login ?? { user: '', password: '' };
     const request = encodeAuthenticateRequest(newAuthenticateRequest({ name, password }));
     const options = { metadata: VERSION, timeoutMs: this.balance.options.connectTimeoutMs };
-    this.isLoggingIn = true;
     const { balance } = this;
     const tried: Tried = new Set();
     const calls = new Set<ClientCall>();
@@ -161,15 +188,23 @@ export class Credentials {
   }
 
   private onLogin(channel: GrpcChannel, status: GrpcStatus, message: Uint8Array): void {
-    this.isLoggingIn = false;
+    const isRejected =
+      status.message === Errors.authFailed.message || status.code === Code.unauthenticated;
+    if (isRejected && this.provider !== undefined && !this.isSecondLogin) {
+      this.logIn(channel, true);
+      return;
+    }
     const hasNone = status.message === Errors.authNotEnabled.message;
     const isDone = status.code === Code.ok || hasNone;
     if (hasNone) this.setToken('');
     else if (isDone) this.setToken(decodeAuthenticateResponse(message).token);
-    for (const done of [...this.waiting]) {
-      if (isDone) done(channel, status);
-      else done(undefined, { ...status, isUnseen: true });
-    }
+    if (isDone) this.endLogin(channel, status);
+    else this.endLogin(undefined, { ...status, isUnseen: true });
+  }
+
+  private endLogin(channel: GrpcChannel | undefined, status: GrpcStatus): void {
+    this.isLoggingIn = false;
+    for (const done of [...this.waiting]) done(channel, status);
   }
 
   private setToken(token: string): void {

@@ -5,6 +5,8 @@ import { callEndChannel, callStartChannel } from '../../host/node/diagnostics.js
 import type { GrpcStatus } from '../../wire/grpc.js';
 import type { ClientPort } from '../calls/call-port.js';
 import type { EtcdError } from '../calls/etcd-error.js';
+import { inCurrentContext } from '../../host/async-context.js';
+import type { ClientStream } from '../../rpc/grpc/grpc-channel.js';
 
 /** `etcd-ts:call:start` and `etcd-ts:call:end` receive the same object. */
 export interface CallMessage {
@@ -32,17 +34,28 @@ export function withDiagnostics(port: ClientPort): ClientPort {
     },
     stream(path, options, events) {
       const end = publishStart(port, path, 'stream');
-      if (end === undefined) return port.stream(path, options, events);
+      if (end === undefined) return opaque(port.stream(path, options, events));
       const onStatus = (status: GrpcStatus): void => {
         end(status);
         events.onStatus(status);
       };
-      return port.stream(path, options, { ...events, onStatus });
+      return opaque(port.stream(path, options, { ...events, onStatus }));
     },
     renewsToken: (status) => port.renewsToken(status),
     errorOf: (status) => port.errorOf(status),
     setEndpoints: (endpoints) => port.setEndpoints(endpoints),
     close: () => port.close(),
+  };
+}
+
+/** Handles keep their stream, whose fields lead to the credentials. `inspect` cannot follow a closure. */
+function opaque(stream: ClientStream): ClientStream {
+  return {
+    send: (message) => stream.send(message),
+    halfClose: () => stream.halfClose(),
+    pause: () => stream.pause(),
+    resume: () => stream.resume(),
+    cancel: () => stream.cancel(),
   };
 }
 
@@ -57,9 +70,9 @@ function publishStart(
   const startUs = clock.monotonicUs();
   const message: CallMessage = { method, kind };
   callStartChannel.publish(message);
-  return (status) => {
+  return inCurrentContext((status) => {
     message.durationMs = (clock.monotonicUs() - startUs) / 1000;
     if (status.code !== Code.ok) message.error = port.errorOf(status);
     callEndChannel.publish(message);
-  };
+  });
 }

@@ -1,6 +1,6 @@
 // A stream that may be opened before there is a connection for it: what is sent meanwhile is kept,
-// and goes out in order. It is sent again only if a learner refused it or no server saw it; otherwise
-// its owner decides what comes next.
+// and goes out in order. It is sent again only if a learner refused it, its token has expired or no server
+// saw it; otherwise its owner decides what comes next.
 
 import { Code } from '../../base/errors.js';
 import { CLIENT_RETRIES_MAX, CLIENT_RETRY_PAUSE_MS } from '../../base/limits.js';
@@ -35,6 +35,8 @@ export class LaterStream implements ClientStream {
   private isHalfClosed = false;
   private isPaused = false;
   private isOver = false;
+  private hasNewToken = false;
+  private sentWith: StreamOptions['metadata'] = undefined;
 
   constructor(access: Access, path: string, options: StreamOptions, events: ClientStreamEvents) {
     this.access = access;
@@ -63,6 +65,7 @@ export class LaterStream implements ClientStream {
 
   private open(channel: GrpcChannel, deadlineUs: number): void {
     const options = this.access.optionsFor(this.options, deadlineUs, false);
+    this.sentWith = this.access.credentials.metadata;
     const { health } = this.access.balance;
     let isMoved = false;
     const move = (): void => {
@@ -101,13 +104,22 @@ export class LaterStream implements ClientStream {
   private onStatus(status: GrpcStatus): void {
     const { endpointCount, options } = this.access.balance;
     const isUnseen = status.code === Code.unavailable && status.isUnseen === true;
-    const mayRetry = isUnseen || (isFromLearner(status) && endpointCount > 1);
+    const mayRetry =
+      isUnseen || (isFromLearner(status) && endpointCount > 1) || this.renewsToken(status);
     if (!mayRetry || --this.retriesLeft <= 0) {
       this.end(status);
       return;
     }
     this.stream = undefined;
     this.waiting = options.host.timers.after(CLIENT_RETRY_PAUSE_MS, () => this.begin());
+  }
+
+  private renewsToken(status: GrpcStatus): boolean {
+    const { credentials } = this.access;
+    if (this.hasNewToken || !credentials.refuses(status)) return false;
+    this.hasNewToken = true;
+    if (credentials.metadata === this.sentWith) credentials.forget();
+    return true;
   }
 
   private end(status: GrpcStatus): void {
@@ -144,6 +156,8 @@ export class LaterStream implements ClientStream {
     this.release(CANCELED);
     if (this.stream !== undefined) {
       this.stream.cancel();
+      // A paused stream that has ended holds its status back.
+      this.end(CANCELED);
       return;
     }
     this.waiting?.cancel();

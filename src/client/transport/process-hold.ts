@@ -60,13 +60,18 @@ export class ProcessHold {
     };
   }
 
-  private after(timers: Timers, delayMs: number, run: () => void): TimerHandle {
+  /** Counts as pending work until the result is called. */
+  hold(): () => void {
     let isPending = true;
-    const end = (): void => {
+    this.acquire();
+    return () => {
       if (isPending) this.release();
       isPending = false;
     };
-    this.acquire();
+  }
+
+  private after(timers: Timers, delayMs: number, run: () => void): TimerHandle {
+    const end = this.hold();
     const timer = timers.after(delayMs, () => {
       end();
       run();

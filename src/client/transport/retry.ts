@@ -93,7 +93,7 @@ export class RetriedCall implements ClientCall {
       isMoved = failsFast === true || (isRepeatable && this.moves++ < endpointCount);
       if (isMoved) call.cancel();
     };
-    const isMonitored = endpointCount > 1 && isQuick !== false;
+    const isMonitored = (endpointCount > 1 || isRepeatable || failsFast) && isQuick !== false;
     const monitored = isMonitored ? health.monitor(channel.address, 'unary', move) : undefined;
     const call = channel.unary(path, this.request, options, (status, message) => {
       if (monitored !== undefined) health.release(monitored, status);

@@ -8,11 +8,11 @@ import { Code, type StatusCode } from '../../base/errors.js';
 import { CLIENT_PROBE_TIMEOUT_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import { webHost } from '../../host/web-host.js';
-import type { Account } from '../transport/credentials.js';
+import { type Account, type AccountProvider, fetchAccount } from '../transport/account.js';
 import { EtcdError, hasReason } from '../calls/etcd-error.js';
 import { CLOSED, TIMED_OUT, UNHEALTHY } from '../calls/statuses.js';
 import { backoffMs } from '../calls/transient.js';
-import { onAbort } from '../calls/waits.js';
+import { onAbort } from '../calls/signals.js';
 import type { GatewayJson } from './json-messages.js';
 
 const ERROR_BODY_CHARACTERS_MAX = 8192;
@@ -30,7 +30,7 @@ export class Gateway {
   token: string | undefined;
   /** Why the last call could not reach a member. */
   lastError: unknown;
-  private account: Account | undefined;
+  private account: Account | AccountProvider | undefined;
   private loggingIn: Promise<void> | undefined;
   private url: string | undefined;
   private choosing: Promise<void> | undefined;
@@ -43,10 +43,8 @@ export class Gateway {
     this.urls = urls;
   }
 
-  setAccount(account: Account | undefined, token?: string): void {
-    if (account !== undefined && 'saslMechanism' in account) {
-      throw new TypeError('etcdclient: etcd-ts/web does not support account.saslMechanism');
-    }
+  setAccount(account: Account | AccountProvider | undefined, token?: string): void {
+    rejectSasl(account);
     this.account = account;
     this.token = account !== undefined && 'token' in account ? account.token : token;
     this.loggingIn = undefined;
@@ -54,7 +52,7 @@ export class Gateway {
 
   /** Drops the token if the error is about it and a login can replace it. */
   renewsToken(error: unknown, sentToken = this.token): boolean {
-    if (this.account === undefined || !('user' in this.account)) return false;
+    if (!isRenewable(this.account)) return false;
     if (!hasReason(error, 'invalidAuthToken', 'authOldRevision', 'userEmpty')) return false;
     if (sentToken === this.token) this.token = undefined;
     return true;
@@ -86,7 +84,7 @@ export class Gateway {
     for (let failures = 0; ; ) {
       signal.throwIfAborted();
       const { account } = this;
-      if (needsToken && this.token === undefined && account !== undefined && 'user' in account) {
+      if (needsToken && this.token === undefined && isRenewable(account)) {
         this.loggingIn ??= this.logIn(account);
         await unlessAborted(this.loggingIn, signal);
         continue;
@@ -99,9 +97,19 @@ export class Gateway {
   }
 
   /** Resolves with '' if authentication is disabled. */
-  async authenticate(name: string, password: string, signal: AbortSignal): Promise<string> {
+  async authenticate(
+    name: string,
+    password: string,
+    signal: AbortSignal,
+    requireLeader?: boolean,
+  ): Promise<string> {
     try {
-      const call = { route: 'auth/authenticate', request: { name, password }, isRepeatable: true };
+      const call = {
+        route: 'auth/authenticate',
+        request: { name, password },
+        isRepeatable: true,
+        requireLeader,
+      };
       return String((await this.send(call, signal, parseBody, false)).token);
     } catch (error) {
       if (hasReason(error, 'authNotEnabled')) return '';
@@ -160,15 +168,28 @@ export class Gateway {
     this.timer?.cancel();
   }
 
-  private async logIn(account: Extract<Account, { user: string }>): Promise<void> {
+  private async logIn(account: Account | AccountProvider): Promise<void> {
     const login = this.controller();
     try {
-      const token = await this.authenticate(account.user, account.password, login.signal);
+      const token = await this.tokenOf(account, login.signal).catch((error) => {
+        if (typeof account !== 'function' || !hasReason(error, 'authFailed')) throw error;
+        return this.tokenOf(account, login.signal);
+      });
       if (account === this.account) this.token = token;
     } finally {
       login.abort();
       this.loggingIn = undefined;
     }
+  }
+
+  private async tokenOf(source: Account | AccountProvider, signal: AbortSignal): Promise<string> {
+    const account =
+      typeof source === 'function'
+        ? await fetchAccount(async () => rejectSasl(await source()), webHost.timers, signal)
+        : source;
+    return 'user' in account
+      ? this.authenticate(account.user, account.password, signal)
+      : account.token;
   }
 
   private async checkHealth(): Promise<void> {
@@ -217,6 +238,17 @@ export class Gateway {
     }
     return url;
   }
+}
+
+function isRenewable(
+  account: Account | AccountProvider | undefined,
+): account is Extract<Account, { user: string }> | AccountProvider {
+  return typeof account === 'function' || (account !== undefined && 'user' in account);
+}
+
+function rejectSasl<Given>(account: Given): Given {
+  if (Object(account).saslMechanism === undefined) return account;
+  throw new TypeError('etcdclient: etcd-ts/web does not support account.saslMechanism');
 }
 
 async function post(

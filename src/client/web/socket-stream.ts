@@ -5,7 +5,7 @@ import { webHost } from '../../host/web-host.js';
 import type { ClientStream, ClientStreamEvents } from '../../rpc/grpc/grpc-channel.js';
 import { clientError, EtcdError } from '../calls/etcd-error.js';
 import { CANCELED } from '../calls/statuses.js';
-import { onAbort } from '../calls/waits.js';
+import { onAbort } from '../calls/signals.js';
 import { asEtcdError, type Gateway, parseStreamed } from './gateway.js';
 import { fromJson, type Route, toJson } from './json-messages.js';
 

@@ -3,7 +3,6 @@
 
 import { CLIENT_TIMEOUT_MS } from '../../base/limits.js';
 import {
-  asAccount,
   asBoolean,
   asEndpoints,
   asName,
@@ -16,7 +15,7 @@ import {
 import { interruptible } from '../calls/interruptible.js';
 import { Caller, type RequestOptions } from '../calls/calls.js';
 import { CoreScope } from '../core-scope.js';
-import type { Account } from '../transport/credentials.js';
+import { type Account, type AccountProvider, asAccountOption } from '../transport/account.js';
 import { KeySpace } from '../calls/keys.js';
 import { gatewayPort } from './gateway-port.js';
 import {
@@ -28,6 +27,7 @@ import {
   parseStreamed,
 } from './gateway.js';
 import type { GatewayJson } from './json-messages.js';
+import { conceal } from '../calls/printable.js';
 
 export * from '../core-exports.js';
 export type { GatewayJson };
@@ -35,7 +35,7 @@ export type { GatewayJson };
 export interface ClientOptions {
   /** URLs, which may have a path. The default is the page's origin, or else `127.0.0.1:2379`. */
   readonly endpoints?: string | readonly string[] | undefined;
-  readonly account?: Account | undefined;
+  readonly account?: Account | AccountProvider | undefined;
   /** The deadline of a call, including retries; 10,000 by default. */
   readonly timeoutMs?: number | undefined;
   /** Serializable reads never return a revision older than one that this client has seen. */
@@ -44,7 +44,7 @@ export interface ClientOptions {
 
 const CLIENT_CHECKS = {
   endpoints: asEndpoints,
-  account: asAccount,
+  account: asAccountOption,
   timeoutMs: asNumber,
   monotonicReads: asBoolean,
 };
@@ -60,6 +60,7 @@ export class Client extends CoreScope {
     gateway.setAccount(options.account);
     super(new Caller(gatewayPort(gateway), timeoutMs, options.monotonicReads), new KeySpace(''));
     this.gateway = gateway;
+    conceal(this, 'gateway');
   }
 
   /**
@@ -68,9 +69,10 @@ export class Client extends CoreScope {
    */
   async login(user: string, password: string, options?: RequestOptions): Promise<string> {
     const account = { user: asName(user, 'user'), password: asString(password, 'password') };
-    const call = this.controller(checkOptions(options), true);
+    const limits = checkOptions(options);
+    const call = this.controller(limits, true);
     const token = await this.gateway
-      .authenticate(user, password, call.signal)
+      .authenticate(user, password, call.signal, limits.requireLeader)
       .finally(() => call.abort());
     this.gateway.setAccount(account, token);
     return token;
@@ -152,6 +154,7 @@ export class Client extends CoreScope {
   }
 
   private controller(options: RequestOptions, isQuick: boolean): AbortController {
+    this.caller.expiries.check();
     return this.gateway.controller(
       this.caller.optionsOf(options, isQuick).timeoutMs,
       options.signal,

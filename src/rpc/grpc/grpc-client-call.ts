@@ -299,6 +299,7 @@ function responseProblem(httpStatus: number, contentType: string): GrpcStatus | 
 }
 
 function statusOf(code: string, trailers: HeaderList): GrpcStatus {
+  if (code === '0' && !trailers.get('grpc-message')) return { code: Code.ok, message: '' };
   const number = /^\d{1,2}$/.test(code) ? Number(code) : -1;
   const known = KNOWN_CODES.find((each) => each === number) ?? Code.unknown;
   const message = fromUtf8(fromLatin1(decodeMessageText(trailers.get('grpc-message') ?? '')));
