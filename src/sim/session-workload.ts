@@ -1,5 +1,5 @@
 // Applications of the client library for the session simulation: they keep sessions, contend for
-// one lock, and write and watch one key. They use only the public API.
+// one lock and one leadership, and write and watch one key. They use only the public API.
 
 import { Code } from '../base/errors.js';
 import { type Client, EtcdError, type Session } from '../client/client.js';
@@ -7,6 +7,7 @@ import type { Prng } from '../host/prng.js';
 import { DeliveryChecker, LockChecker } from './checkers/session-checker.js';
 import type { ClientCluster } from './client-cluster.js';
 import { demand, Violation, violation } from './violation.js';
+import { ELECTION, LeaderWorkload } from './leader-workload.js';
 
 const LOCK = 'job';
 const KEY = 'watched';
@@ -19,6 +20,7 @@ export class SessionWorkload {
   watched = 0;
   private readonly cluster: ClientCluster;
   private readonly lock: LockChecker;
+  private readonly leaders: LeaderWorkload;
   private readonly prng: Prng;
   private readonly ttlSeconds: number;
   private readonly deliveries: DeliveryChecker[] = [];
@@ -31,6 +33,7 @@ export class SessionWorkload {
     this.prng = cluster.world.streams.workload;
     this.ttlSeconds = ttlSeconds;
     this.lock = new LockChecker(cluster.nowMs);
+    this.leaders = new LeaderWorkload(cluster);
   }
 
   async start(first: Client, second: Client): Promise<void> {
@@ -45,11 +48,14 @@ export class SessionWorkload {
       await this.pause(1500 * this.ttlSeconds);
       await this.close(session);
     });
+    for (const client of [first, first, second])
+      this.repeat(() => this.leaders.campaign(client, this.ttlSeconds));
     this.repeat(() => this.write(second));
     this.cluster.spawn(async () => {
       for (;;) {
         await this.cluster.sleep(CHECK_EACH_MS);
-        for (const each of [this.lock, ...this.deliveries]) each.checkProgress(this.cluster.nowMs);
+        for (const each of [this.lock, this.leaders.checker, ...this.deliveries])
+          each.checkProgress(this.cluster.nowMs);
       }
     });
   }
@@ -58,11 +64,15 @@ export class SessionWorkload {
   async stop(client: Client): Promise<void> {
     const { cluster } = this;
     this.isStopping = true;
+    this.leaders.stop();
     while (this.loops > 0 || this.deliveries.some((each) => !each.isComplete)) {
       await cluster.sleep(100);
     }
     const deadlineMs = cluster.nowMs + SWEEP_MS_MAX;
-    while ((await client.kv.count({ prefix: LOCK })) > 0) {
+    while (
+      (await client.kv.count({ prefix: LOCK })) + (await client.kv.count({ prefix: ELECTION })) >
+      0
+    ) {
       demand(cluster.nowMs < deadlineMs, 'lock stuck: a key without a contender is left');
       await cluster.sleep(CHECK_EACH_MS);
     }

@@ -67,4 +67,17 @@ export const SESSION_BUGS: readonly Bug[] = [
     ],
     says: /^(watch|lock) stuck/,
   },
+  {
+    name: 'sessions: a leader starts while its deposed predecessor still works',
+    mistake: 'the election is trusted to order the runs of one process',
+    simulation: 'sessions',
+    edits: [
+      {
+        file: 'src/client/recipes/leader-loop.ts',
+        find: 'Promise.all(earlier)',
+        replace: 'Promise.all([])',
+      },
+    ],
+    says: /^two runs/,
+  },
 ];
