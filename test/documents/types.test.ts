@@ -40,6 +40,14 @@ await client.kv.txn({ if: undefined, then: [], else: undefined });
 await client.kv.compact(1, { physical: undefined });
 await client.rpc.kv.range({ key: 'a', rangeEnd: undefined, limit: undefined });
 client.watchResponses({ key: 'a', startRevision: undefined });
+const found = (await client.kv.list('a')).kvs[0];
+new Response(found.value satisfies Uint8Array<ArrayBuffer>);
+await client.kv.put('a', found.value, { lease: found.toJSON().lease });
+await client.rpc.lease.leaseRevoke({ id: '7' });
+declare const schemaParse: (data: unknown, parameters?: { path?: string[] }) => { size: number };
+(await client.cache('a', { parse: schemaParse })).get('a')?.size satisfies number | undefined;
+// @ts-expect-error: a vacancy has no value
+for await (const leader of client.election('a').observe({ vacancies: true })) leader.text;
 await client.service('a').register('b', { metadata: 'any JSON value' });
 // @ts-expect-error: a type argument is enforced
 await client.service<{ zone: string }>('a').register('b', { metadata: { zone: 1 } });

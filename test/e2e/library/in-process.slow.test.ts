@@ -1,0 +1,5 @@
+// The library's contract, on the in-process client.
+
+import { testContract } from './contract.js';
+
+testContract('in-process');

@@ -1,0 +1,138 @@
+// The parts of the library's contract that depend on timing.
+
+import assert from 'node:assert/strict';
+import { connected, scenario, times } from './client-scenario.js';
+import { ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
+
+const dropConnections = ({ network }) =>
+  network.silence(({ link }) => [link.from, link.to].includes('client'));
+
+for (const voters of [1, 3]) {
+  scenario(
+    `reads and watches leave the dead connections to ${voters} members`,
+    voters,
+    async (cluster, client) => {
+      const watch = client.watch('k')[Symbol.asyncIterator]();
+      for (const idleMs of [0, 40_000]) {
+        await client.kv.get('k');
+        await cluster.sleep(idleMs);
+        dropConnections(cluster);
+        const startMs = cluster.nowMs;
+        await client.kv.get('k');
+        assert.ok(cluster.nowMs - startMs < 2000, `took ${cluster.nowMs - startMs} ms`);
+        await cluster.sleep(100);
+        await Promise.all([client.kv.put('k', 'v'), watch.next()]);
+        assert.ok(cluster.nowMs - startMs < 3000);
+      }
+    },
+  );
+}
+
+scenario(
+  'a write outlasts a pause of the only member, and of its link',
+  1,
+  async (cluster, client) => {
+    cluster.inject(cluster.leader(), 'frozen', 4000);
+    await client.kv.put('k', 'v');
+    cluster.cutOff('client', 4000);
+    await client.kv.put('k', 'v');
+    assert.equal((await client.kv.get('k')).version, 2);
+  },
+);
+
+scenario(
+  'withLock rejects if only the release finds the key deleted',
+  1,
+  async (cluster, client) => {
+    const rival = await connected(cluster, cluster.newClient('rival'));
+    const work = ({ key }) => {
+      cluster.cutOff('client', 300);
+      return rival.kv.delete(key);
+    };
+    await assert.rejects(client.withLock('l', work), { reason: 'lockLost' });
+    await client.withLock('l', (lock) => lock.unlock());
+    await client.withLock('l', (lock) => void lock.unlock());
+  },
+);
+
+scenario("a lock renews the caller's lease only until its release", 1, async (cluster, client) => {
+  const scope = client.within('ü/');
+  const lease = await client.grantLease(3);
+  await scope.withLock(
+    'ö',
+    async ({ keyBytes }) => {
+      await cluster.sleep(6000);
+      assert.equal((await scope.kv.get(keyBytes)).lease, lease.id);
+    },
+    { lease },
+  );
+  assert.deepEqual(await client.listLeases(), [lease.id]);
+  await cluster.sleep(5000);
+  assert.deepEqual(await client.listLeases(), []);
+});
+
+scenario('a waiting dequeue delays no other call', 1, async (_cluster, client) => {
+  const queue = client.queue('q');
+  const [first, second, third] = [200, Infinity, 100].map((timeoutMs) =>
+    queue.dequeue({ timeoutMs }),
+  );
+  assert.deepEqual(await times(2, () => queue.tryDequeue()), [undefined, undefined]);
+  for (const late of [third, first]) await assert.rejects(late, { reason: 'deadlineExceeded' });
+  await queue.enqueue('item');
+  assert.equal((await second).text, 'item');
+});
+
+scenario('a semaphore serves in order when waiters give up', 1, async (cluster, client) => {
+  const semaphore = client.semaphore('s', 2);
+  const held = await times(2, () => semaphore.acquire());
+  const served = [];
+  for (const [index, timeoutMs] of [900, Infinity, 300, Infinity, Infinity].entries()) {
+    semaphore.acquire({ timeoutMs }).then(
+      () => served.push(index),
+      () => {},
+    );
+    await cluster.sleep(100);
+  }
+  await cluster.sleep(1000);
+  await times(2, (index) => held[index].unlock());
+  await cluster.sleep(500);
+  assert.deepEqual(served, [1, 3]);
+});
+
+scenario('an stm retry that hangs does not stop the others', 1, async (_cluster, client) => {
+  const conflictOnce = (retry) => {
+    let runs = 0;
+    return client.stm(async (stm) => {
+      await stm.get('k');
+      if (runs++ > 0) return retry();
+      await client.kv.put('k', 'other');
+      stm.put('k', 'own');
+    });
+  };
+  assert.equal((await conflictOnce(() => conflictOnce(() => 'inner'))).result.result, 'inner');
+});
+
+scenario(
+  'a watch outlasts its timeoutMs, and an account function that hangs',
+  1,
+  async (cluster, admin) => {
+    await cluster.enableAuth(admin);
+    const results = [new Promise(() => {}), ROOT_ACCOUNT];
+    const client = cluster.newClient('own', { account: () => results.shift() });
+    const watch = client.watch('k', { timeoutMs: 15_000 });
+    await assert.rejects(client.kv.get('k', { timeoutMs: 100 }), { reason: 'deadlineExceeded' });
+    await cluster.sleep(20_000);
+    await client.kv.put('k', 'v');
+    assert.equal((await watch[Symbol.asyncIterator]().next()).value.events.length, 1);
+  },
+);
+
+scenario('a discovery parses each entry once', 1, async (_cluster, client) => {
+  const service = client.service('s');
+  await service.register('b');
+  const discovery = await service.discover();
+  const [before] = discovery.endpoints;
+  await service.register('a');
+  await discovery.sync();
+  assert.equal(discovery.endpoints[1], before);
+});

@@ -1,0 +1,54 @@
+// `client.cache` with `parse`.
+// biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
+
+import assert from 'node:assert/strict';
+import { scenario } from './client-scenario.js';
+import { del, put } from '../../src/client/client.js';
+
+const parse = (value) => (value >= 0 ? value : assert.fail('negative'));
+
+scenario(
+  'a cache keeps the last valid value, and reports invalid ones',
+  1,
+  async (_cluster, client) => {
+    await client.kv.txn({ then: [put('a', '1'), put('b', '{')] });
+    const log = [];
+    const onInvalid = ({ key, kv, error }) => log.push(`${key}=${kv} ${error.name}`);
+    const cache = await client.cache({ prefix: '' }, { parse, onInvalid });
+    cache.onChange(({ type, key, value, previous }) =>
+      log.push(`${type} ${key} ${previous}>${value} of ${cache.size}`),
+    );
+    const change = async (...then) => {
+      await client.kv.txn({ then });
+      await cache.sync();
+      return log.splice(0);
+    };
+    assert.deepEqual(await change(put('a', '-1')), ['b={ SyntaxError', 'a=-1 AssertionError']);
+    assert.deepEqual(
+      [cache.get('a'), cache.has('a'), cache.has('b'), cache.invalid.length],
+      [1, true, false, 2],
+    );
+    assert.deepEqual([...cache], [{ key: 'a', value: 1, modRevision: 2 }]);
+    assert.deepEqual(await change(put('a', '0'), del('b'), put('c', '3')), [
+      'put a 1>0 of 2',
+      'put c undefined>3 of 2',
+    ]);
+    assert.deepEqual([cache.invalid, cache.revision], [[], 4]);
+    assert.deepEqual(await change(del('a')), ['delete a 0>undefined of 1']);
+    cache.close();
+    for (const read of [() => cache.get('c'), () => cache.size, () => cache.invalid])
+      assert.throws(read, { reason: 'closed' });
+
+    for (const [format, value] of Object.entries({
+      json: 3,
+      text: '3',
+      bytes: Uint8Array.of(51),
+    })) {
+      using other = await client.cache('c', { format, parse: (...given) => given });
+      assert.deepEqual(other.get('c'), [value, 'c']);
+    }
+    await client.cache('c', { parse: () => Promise.reject(new Error('late')), onInvalid });
+    assert.deepEqual(log, ['c=3 TypeError']);
+    await assert.rejects(client.cache('c', { onInvalid }), /options.parse must be a function/);
+  },
+);
