@@ -8,30 +8,21 @@ const client = new Client({ endpoints: process.env.ETCD_ENDPOINTS });
 const stopping = new AbortController();
 process.once('SIGINT', () => stopping.abort());
 
-async function lead(session) {
-  console.log(`${name} is a candidate`);
-  const leadership = await client
-    .election('worker/leader')
-    .campaign(session, name, { signal: stopping.signal });
-  const signal = AbortSignal.any([leadership.signal, stopping.signal]);
+async function work({ signal, isHeld }) {
   for (;;) {
     // The condition stops a leader that was paused for longer than its TTL.
     const then = [put('worker/last-run', name)];
-    const { succeeded } = await client.kv.txn({ if: [leadership.isHeld], then }, { signal });
+    const { succeeded } = await client.kv.txn({ if: [isHeld], then }, { signal });
     if (!succeeded) return;
     console.log(`${name} ran the job`);
     await sleep(1000, undefined, { signal });
   }
 }
 
-while (!stopping.signal.aborted) {
-  try {
-    const session = await client.openSession({ ttlSeconds: 10, signal: stopping.signal });
-    await lead(session).finally(() => session.close());
-  } catch (error) {
-    if (stopping.signal.aborted) break;
-    console.log(`${name} is retrying: ${error.message}`);
-    await sleep(1000);
-  }
-}
+console.log(`${name} is a candidate`);
+await client.election('worker/leader').runWhileLeader(name, work, {
+  ttlSeconds: 10,
+  signal: stopping.signal,
+  onRetry: (error) => console.log(`${name} is retrying: ${error.message}`),
+});
 client.close();

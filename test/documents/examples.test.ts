@@ -54,6 +54,8 @@ test('examples', { timeout: 180_000 }, async (t) => {
   await t.test('live configuration', async () => {
     const program = start('live-configuration');
     await program.prints('log-level=info pool-size=10');
+    await kv.put('config/pool-size', 'many');
+    await program.prints('ignored: many is not a valid pool-size');
     await kv.put('config/log-level', 'debug');
     await program.prints('log-level=debug pool-size=10');
     await program.interrupt();
