@@ -1,0 +1,34 @@
+// The order of one client's conflicting operations.
+
+import assert from 'node:assert/strict';
+import { getEventListeners } from 'node:events';
+import { test } from 'node:test';
+import { CallOrder } from './call-order.js';
+
+test('operations of one subject run in order, past failures and aborted waits', async () => {
+  const order = new CallOrder();
+  const [kept, aborted] = [new AbortController(), new AbortController()];
+  const started = [];
+  let fail: (error: Error) => void;
+  const start = (subject, name, signal) =>
+    order.run(subject, signal, async () => started.push(name));
+  const first = order.run(
+    'a',
+    aborted.signal,
+    () =>
+      new Promise((_, reject) => {
+        fail = reject;
+      }),
+  );
+  const dropped = start('a', 'dropped', aborted.signal);
+  const later = [start('a', 'second', kept.signal), start('a', 'third')];
+  await start('b', 'unrelated');
+  aborted.abort();
+  await assert.rejects(dropped, { name: 'AbortError' });
+  await assert.rejects(start('b', 'late', aborted.signal), { name: 'AbortError' });
+  fail(new Error('its own outcome'));
+  await assert.rejects(first, /its own outcome/);
+  await Promise.all(later);
+  assert.deepEqual(started, ['unrelated', 'second', 'third']);
+  assert.deepEqual([order.isBusy('a'), getEventListeners(kept.signal, 'abort')], [false, []]);
+});

@@ -1,0 +1,29 @@
+// Which of a client's waiters for a semaphore watches the holders.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { joinLocalWaiters } from './local-waiters.js';
+
+test('a waiter is woken once, when it has become the oldest', () => {
+  const port = {};
+  const woken = [];
+  const join = (revision, name = 's') => {
+    const place = joinLocalWaiters(port, name, revision);
+    return { ...place, isParked: place.park(() => woken.push(revision)) };
+  };
+  const places = [join(2), join(5), join(4), join(1), join(9, 'other')];
+  assert.deepEqual(
+    places.map(({ isParked }) => isParked),
+    [false, true, true, false, false],
+  );
+  for (const [index, expected] of [
+    [3, []],
+    [0, [4]],
+    [1, [4]],
+  ]) {
+    places[index].leave();
+    assert.deepEqual(woken, expected);
+  }
+  places[2].leave();
+  assert.equal(join(6).isParked, false);
+});
