@@ -35,7 +35,8 @@ scenario(
     ]);
     assert.deepEqual([cache.invalid, cache.revision], [[], 4]);
     assert.deepEqual(await change(del('a')), ['delete a 0>undefined of 1']);
-    cache.close();
+    assert.equal(cache.get('a'), undefined);
+    await cache[Symbol.asyncDispose]();
     for (const read of [() => cache.get('c'), () => cache.size, () => cache.invalid])
       assert.throws(read, { reason: 'closed' });
 

@@ -16,6 +16,7 @@ test('a waiter is woken once, when it has become the oldest', () => {
     places.map(({ isParked }) => isParked),
     [false, true, true, false, false],
   );
+  const last = join(7);
   for (const [index, expected] of [
     [3, []],
     [0, [4]],
@@ -25,5 +26,7 @@ test('a waiter is woken once, when it has become the oldest', () => {
     assert.deepEqual(woken, expected);
   }
   places[2].leave();
+  assert.deepEqual(woken, [4, 7]);
+  last.leave();
   assert.equal(join(6).isParked, false);
 });
