@@ -2,6 +2,7 @@
 //
 // The web transport decodes every request that the shared code has just encoded, and sends JSON.
 // In the bundle both steps are the identity, and the generated modules shrink to field tables.
+import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { build } from 'esbuild';
 import { ROOT } from './install.mjs';
@@ -91,7 +92,17 @@ export const WEB_MESSAGES = {
 /** Leaves out what only a server needs, and tree shaking cannot remove. */
 export const WITHOUT_SERVER_CODE = {
   name: 'without-server-code',
-  setup({ onLoad }) {
+  setup({ onLoad, onResolve }) {
+    // Without the codecs, no response causes this error.
+    const namespace = 'protobuf-error';
+    onResolve({ filter: /\/protobuf\.js$/ }, ({ path, importer }) =>
+      importer.endsWith('call-port.ts') ? { path, namespace } : undefined,
+    );
+    onLoad({ filter: /^/, namespace }, () => ({ contents: 'export class ProtobufError {}' }));
+    onResolve({ filter: /^\.\/(varint|utf8)\.js$/ }, ({ path, resolveDir }) => ({
+      path: join(resolveDir, path.replace(/js$/, 'ts')),
+      sideEffects: false,
+    }));
     // Edge runtimes and the console's Content-Security-Policy forbid compiling WebAssembly.
     onLoad({ filter: /base.crc32c-fold\.ts$/ }, () => ({
       contents: 'export const createFold = () => undefined, REMAINDER_BYTES = 0;',
