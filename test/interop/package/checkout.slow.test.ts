@@ -16,7 +16,7 @@ test('with core.autocrlf, only the batch file has CRLF, and no other file change
   git('-c', 'core.autocrlf=true', 'checkout-index', '--all');
   const names = git('ls-files', '-z').split('\0').filter(Boolean);
   const isChanged = (name) =>
-    !readFileSync(join(clone, name)).equals(readFileSync(join(ROOT, name)));
+    name !== 'exec.cmd' && !readFileSync(join(clone, name)).equals(readFileSync(join(ROOT, name)));
   assert.deepEqual(names.filter(isChanged), []);
   assert.deepEqual(git('ls-files', '--eol').match(/(?<=w\/crlf.*\t).*/g), ['exec.cmd']);
 });
