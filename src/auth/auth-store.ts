@@ -53,10 +53,13 @@ type Refusal = EtcdError | undefined;
 /** Hashed, as it is kept; a text in the log that is no base64 changes nothing. */
 export type StoredPassword = Uint8Array | 'unreadable';
 
+type Rights = Readonly<Record<KeyRight, KeyRanges>>;
+
 interface KnownUser {
   readonly record: User;
   readonly isRoot: boolean;
-  readonly rights: Readonly<Record<KeyRight, KeyRanges>>;
+  /** Built at the first check of a key, because many callers need only the record. */
+  rights: Rights | undefined;
 }
 
 export interface AuthStoreOptions {
@@ -74,7 +77,7 @@ export class AuthStore {
   private readonly log: Logger;
   private readonly users = new Map<string, KnownUser>();
   /** By the names of the roles. */
-  private readonly rightsOfRoles = new Map<string, KnownUser['rights']>();
+  private readonly rightsOfRoles = new Map<string, Rights>();
 
   constructor({ backend, tokens, log }: AuthStoreOptions) {
     this.backend = backend;
@@ -118,7 +121,7 @@ export class AuthStore {
     if (who.authRevision < this.currentRevision) return Errors.authOldRevision;
     const user = this.user(who.username);
     if (user === undefined) return Errors.permissionDenied;
-    if (user.isRoot || user.rights[right].covers(key, rangeEnd)) return undefined;
+    if (user.isRoot || this.rightsOf(user)[right].covers(key, rangeEnd)) return undefined;
     return Errors.permissionDenied;
   }
 
@@ -132,19 +135,20 @@ export class AuthStore {
     }
     const user = this.user(who.username);
     if (!this.isEnabled || user === undefined || user.isRoot) return undefined;
-    return user.rights[right].coversEach(keys) ? undefined : Errors.permissionDenied;
+    return this.rightsOf(user)[right].coversEach(keys) ? undefined : Errors.permissionDenied;
   }
 
   /** The same object until the revision changes; undefined for an unknown user. */
   grantedKeys(who: Identity, right: KeyRight): KeyRanges | undefined {
-    return this.user(who.username)?.rights[right];
+    const user = this.user(who.username);
+    return user && this.rightsOf(user)[right];
   }
 
   /** A test for the keys that a user may read now. Later changes of permissions do not affect it. */
   readableBy(who: Identity): ((key: string) => boolean) | EtcdError {
     const refusal = this.keyRefusal(who, 'read', '\0', '\0');
     if (refusal === undefined) return () => true;
-    const ranges = this.user(who.username)?.rights.read;
+    const ranges = this.grantedKeys(who, 'read');
     if (ranges === undefined || refusal !== Errors.permissionDenied) return refusal;
     return (key) => ranges.covers(key, '');
   }
@@ -393,12 +397,17 @@ export class AuthStore {
     if (bytes === undefined) return undefined;
     const record = decodeUser(copyBytes(bytes));
     const isRoot = record.roles.includes(ROOT);
-    const user = { record, isRoot, rights: this.rightsOf(record.roles) };
+    const user = { record, isRoot, rights: undefined };
     this.users.set(name, user);
     return user;
   }
 
-  private rightsOf(roles: readonly string[]): KnownUser['rights'] {
+  private rightsOf(user: KnownUser): Rights {
+    user.rights ??= this.sharedRights(user.record.roles);
+    return user.rights;
+  }
+
+  private sharedRights(roles: readonly string[]): Rights {
     const id = JSON.stringify(roles);
     const known = this.rightsOfRoles.get(id);
     if (known !== undefined) return known;
