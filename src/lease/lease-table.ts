@@ -85,8 +85,8 @@ export class Lease {
     return this.table.keys.count(this.id);
   }
 
-  keys(): string[] {
-    return [...this.table.keys.names(this.id)];
+  keys(): Iterable<string> {
+    return this.table.keys.names(this.id);
   }
 
   /** Truncated to whole seconds; negative while the revocation is in flight. */

@@ -283,7 +283,7 @@ class Pair {
     const expired = lessor.takeExpired(nowUs, PLENTY).map((lease) => lease.id);
     assert.deepEqual(expired.sort(), twin.expired(nowUs, PLENTY.retryUs).sort());
     const leases = Array.from(lessor.all().ids, (id) => lessor.find(id) ?? assert.fail());
-    const shown = leases.map((lease) => [lease.id, lease.ttlSeconds, lease.keys().sort()]);
+    const shown = leases.map((lease) => [lease.id, lease.ttlSeconds, [...lease.keys()].sort()]);
     const wanted = twin.rows.map((row) => [row.id, row.ttl, [...row.keys].sort()]);
     const byId = (a: unknown[], b: unknown[]): number => (String(a[0]) < String(b[0]) ? -1 : 1);
     assert.deepEqual(shown.sort(byId), wanted.sort(byId));

@@ -52,7 +52,7 @@ test('a member that does not lead renews leases and knows their time', () => {
     assert.equal(secondsLeft(follower), 1);
     assert.equal(lease(ask(follower, true)).ttlSeconds, 10);
   }
-  assert.deepEqual(lease(ask(follower, false)).keys(), ['k']);
+  assert.deepEqual([...lease(ask(follower, false)).keys()], ['k']);
   assert.equal(lease(ask(follower, false)).ttlSeconds, 10);
   cluster.time.advance(10_500);
   assert.equal(follower.get('k'), undefined);

@@ -11,7 +11,7 @@ import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js'
 import { LEASE_RENEWALS_PER_TURN } from '../../base/limits.js';
 import type { LeaseId } from '../../base/units.js';
 import { SlicedSort } from '../../mvcc/sliced-sort.js';
-import { runAsJob, tryNow } from '../../mvcc/work.js';
+import { type Pending, runAsJob, tryNow } from '../../mvcc/work.js';
 import type { CallEvents, ServerCall } from '../../rpc/server-call.js';
 import { keysRefusal, leaseRefusal } from '../../server/state/access.js';
 import { LEASE_COST_BYTES } from '../../server/state/quota.js';
@@ -42,6 +42,7 @@ import { LongList, PART_ITEMS } from './long-list.js';
 import { writeTraced } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
 import type { LeaseServer } from '../server-views.js';
+import { encodeLeaseKeys } from '../lease-keys.js';
 
 /** An answer without a list is shorter; an item of the list of leases takes so much at most. */
 const SHORT_BYTES = 100;
@@ -127,30 +128,34 @@ function timeToLive(
       return;
     }
     const asked = { id, isRenewal: false, isFromPeer: false, wantsKeys: keys };
+    let listing: Pending | undefined;
     const question = server.leases.ask(asked, (lease) => {
-      // Who may not read the keys does not learn their names either: those that are told now, of
-      // which the leader may know more than this member did.
-      const told = keys && !isEtcdError(lease) ? (lease?.keys() ?? []) : [];
-      const refusal = keysRefusal(server.state, who, told, 'read');
-      const { auth } = server.state;
-      const isOld = keys && auth.isEnabled && auth.revision !== revision;
-      if (isEtcdError(lease) || refusal !== undefined || isOld) {
-        call.fail(isEtcdError(lease) ? lease : (refusal ?? Errors.authOldRevision));
+      if (isEtcdError(lease)) {
+        call.fail(lease);
         return;
       }
-      const { space } = call;
-      const response = encodeLeaseTimeToLiveResponse(
-        timeToLiveOf(server, space?.lease(id) ?? id, lease),
-      );
-      const head = withHeader(currentHeader(server), response);
-      if (!keys || lease === undefined) answer(call, head);
-      else {
-        const encode = (part: string[]): Uint8Array => encodeKeys(part, space?.prefix ?? '');
-        const make = (): LongList<string> => new LongList(told, encode, undefined);
-        answerList(server, call, { head, itemsCount: lease.keysCount, make }, ask);
-      }
+      const response = timeToLiveOf(server, call.space?.lease(id) ?? id, lease);
+      const head = withHeader(currentHeader(server), encodeLeaseTimeToLiveResponse(response));
+      let refusal: EtcdError | undefined;
+      // The leader may know more keys than this member, so the listed ones are authorized.
+      const select = (part: string[]): string[] => {
+        refusal ??= keysRefusal(server.state, who, part, 'read');
+        return keysWithin(part, call.space?.prefix ?? '');
+      };
+      const respond = (chunks: Uint8Array[]): void => {
+        const { auth } = server.state;
+        if (keys && auth.isEnabled && auth.revision !== revision)
+          refusal ??= Errors.authOldRevision;
+        answer(call, refusal ?? [...head, ...chunks]);
+      };
+      if (!keys || lease === undefined) respond([]);
+      else if (lease.keysCount > PART_ITEMS && !call.reserve('read')) call.whenRoom(ask);
+      else listing = encodeLeaseKeys(server, lease, select, respond);
     });
-    endWithCall(call, question);
+    call.onCancel(() => {
+      question.cancel();
+      listing?.cancel();
+    });
   };
   const { lessor } = server.state;
   const isShort = !keys || (lessor.find(id)?.keysCount ?? 0) === 0;
@@ -158,11 +163,8 @@ function timeToLive(
 }
 
 /** A tenant's lease also has keys outside its key space, such as the owner key. */
-function encodeKeys(stored: string[], prefix: string): Uint8Array {
-  const keys = stored
-    .filter((key) => key.startsWith(prefix))
-    .map((key) => key.slice(prefix.length));
-  return encodeLeaseTimeToLiveResponse(newLeaseTimeToLiveResponse({ keys }));
+function keysWithin(stored: string[], prefix: string): string[] {
+  return stored.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
 }
 
 /** Without keys and header. What has expired and is not revoked yet has a negative time. */

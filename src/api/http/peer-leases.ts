@@ -4,24 +4,35 @@
 
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { PEER_QUESTION_BYTES_MAX } from '../../base/limits.js';
+import type { LeaseId } from '../../base/units.js';
+import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
+import type { Pending } from '../../mvcc/work.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
-import type { LeaseView } from '../../server/leases/lease-of-leader.js';
+import { type LeaseView, TAG_TIME_TO_LIVE } from '../../server/leases/lease-of-leader.js';
+import { EXPIRING } from '../../server/leases/lease-requests.js';
+import {
+  BATCH_IDS_HEADER,
+  BATCH_TTLS_HEADER,
+  encodeResults,
+  parseIds,
+  type RenewalResult,
+} from '../../server/leases/renewal-batch.js';
 import {
   decodeLeaseKeepAliveRequest,
   encodeLeaseKeepAliveResponse,
+  encodeLeaseTimeToLiveResponse,
   newLeaseKeepAliveResponse,
   newResponseHeader,
 } from '../../wire/gen/etcdserverpb.js';
-import {
-  decodeLeaseInternalRequest,
-  encodeLeaseInternalResponse,
-  newLeaseInternalResponse,
-} from '../../wire/gen/leasepb.js';
-import { ProtobufError } from '../../wire/protobuf.js';
+import { decodeLeaseInternalRequest } from '../../wire/gen/leasepb.js';
+import { ProtobufError, sizeVarint, writeVarint } from '../../wire/protobuf.js';
 import { timeToLiveOf } from '../grpc/lease.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import type { LeaseServer } from '../server-views.js';
+import { encodeLeaseKeys } from '../lease-keys.js';
 
+const CONTENT_TYPE = ['Content-Type', 'application/protobuf'] as const;
+const JOINED_BYTES_MAX = 262_144;
 const LATE = 'waiting for node to catch up its applied index has timed out\n';
 
 export function answerLeaseQuestion(server: LeaseServer, exchange: HttpExchange): void {
@@ -48,9 +59,34 @@ function decodeAndAsk(server: LeaseServer, exchange: HttpExchange, body: Uint8Ar
 
 function renew(server: LeaseServer, exchange: HttpExchange, body: Uint8Array): void {
   const { id } = decodeLeaseKeepAliveRequest(body);
-  ask(server, exchange, { id, isRenewal: true }, (lease) =>
-    encodeLeaseKeepAliveResponse(newLeaseKeepAliveResponse({ id, ttl: lease.ttlSeconds })),
+  const batch = parseIds(exchange.header(BATCH_IDS_HEADER) ?? '');
+  if (batch !== undefined) {
+    renewBatch(server, exchange, batch);
+    return;
+  }
+  ask(server, exchange, { id, isRenewal: true }, ({ ttlSeconds: ttl }) => {
+    const response = newLeaseKeepAliveResponse({ id, ttl });
+    exchange.respond(200, [CONTENT_TYPE], encodeLeaseKeepAliveResponse(response));
+    return undefined;
+  });
+}
+
+function renewBatch(server: LeaseServer, exchange: HttpExchange, ids: readonly LeaseId[]): void {
+  const results: RenewalResult[] = ids.map(() => undefined);
+  const errors: EtcdError[] = [];
+  let pendingCount = ids.length;
+  const questions = ids.map((id, at) =>
+    server.leases.ask({ id, isRenewal: true, isFromPeer: true, isBatched: true }, (lease) => {
+      if (!isEtcdError(lease)) results[at] = lease?.ttlSeconds ?? 0;
+      else if (lease !== EXPIRING) errors.push(lease);
+      if (--pendingCount > 0) return;
+      if (errors.length === ids.length) refuse(exchange, errors[0], true);
+      else exchange.respond(200, [[BATCH_TTLS_HEADER, encodeResults(results)]], EMPTY_BYTES);
+    }),
   );
+  exchange.onClose(() => {
+    for (const question of questions) question.cancel();
+  });
 }
 
 function timeToLive(server: LeaseServer, exchange: HttpExchange, body: Uint8Array): void {
@@ -60,25 +96,51 @@ function timeToLive(server: LeaseServer, exchange: HttpExchange, body: Uint8Arra
     const response = timeToLiveOf(server, id, lease);
     // The member that asked fills in its own.
     response.header = newResponseHeader();
-    if (asked?.keys === true) response.keys = lease.keys();
-    return encodeLeaseInternalResponse(
-      newLeaseInternalResponse({ leaseTimeToLiveResponse: response }),
-    );
+    const head = encodeLeaseTimeToLiveResponse(response);
+    const respond = (keys: Uint8Array[]): void => sendTimeToLive(exchange, [head, ...keys]);
+    if (asked?.keys) return encodeLeaseKeys(server, lease, (keys) => keys, respond);
+    respond([]);
+    return undefined;
   });
+}
+
+/** Wraps the fields in a LeaseInternalResponse. A large one leaves as the peer reads it. */
+function sendTimeToLive(exchange: HttpExchange, fields: readonly Uint8Array[]): void {
+  const sizeBytes = fields.reduce((sum, { length }) => sum + length, 0);
+  const prefix = new Uint8Array(1 + sizeVarint(sizeBytes));
+  prefix[0] = TAG_TIME_TO_LIVE;
+  writeVarint(prefix, 1, sizeBytes);
+  const pieces = [prefix, ...fields];
+  if (sizeBytes <= JOINED_BYTES_MAX) {
+    exchange.respond(200, [CONTENT_TYPE], concatBytes(pieces));
+    return;
+  }
+  let at = 0;
+  const write = (): void => {
+    while (at < pieces.length) if (!exchange.write(pieces[at++])) return;
+    exchange.end();
+  };
+  exchange.start(200, [CONTENT_TYPE, ['Content-Length', String(prefix.length + sizeBytes)]]);
+  exchange.onDrain(write);
+  write();
 }
 
 function ask(
   server: LeaseServer,
   exchange: HttpExchange,
   asked: { readonly id: bigint; readonly isRenewal: boolean },
-  encode: (lease: LeaseView) => Uint8Array,
+  respond: (lease: LeaseView) => Pending | undefined,
 ): void {
+  let work: Pending | undefined;
   const question = server.leases.ask({ ...asked, isFromPeer: true }, (lease) => {
     if (isEtcdError(lease)) refuse(exchange, lease, asked.isRenewal);
     else if (lease === undefined) plainError(exchange, 404, 'lease not found\n');
-    else exchange.respond(200, [['Content-Type', 'application/protobuf']], encode(lease));
+    else work = respond(lease);
   });
-  exchange.onClose(() => question.cancel());
+  exchange.onClose(() => {
+    question.cancel();
+    work?.cancel();
+  });
 }
 
 /** What is no longer the primary's is an error of the request for one, of the server for the other. */

@@ -78,7 +78,7 @@ export class LeasedKeys {
     return keys;
   }
 
-  /** Decodes the keys one at a time. Valid until the next write. */
+  /** Decodes the keys one at a time. Valid until the next write, or while this revision is pinned. */
   names(lease: LeaseId): Iterable<string> {
     const { nameOf } = this;
     const keys = this.keys(lease);

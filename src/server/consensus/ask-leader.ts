@@ -21,6 +21,8 @@ export interface AskLeaderPorts {
 
 export interface LeaderQuestion extends Omit<PeerQuestion, 'url' | 'timeoutMs'> {
   readonly latestUs: number;
+  /** Once it returns true, the question ends instead of being repeated. */
+  readonly isAbandoned?: () => boolean;
 }
 
 /** `take` gets each answer, and undefined when the time is over; true: that was it. */
@@ -40,7 +42,7 @@ function askLeader(
   take: (answer: PeerAnswer | undefined) => boolean,
 ): { cancel(): void } {
   const { clock, timers, askPeer, leaderUrls, picker } = ports;
-  const { latestUs, ...rest } = question;
+  const { latestUs, isAbandoned, ...rest } = question;
   let step: { cancel(): void };
   let isOver = false;
   const attempt = (): void => {
@@ -48,7 +50,7 @@ function askLeader(
     picker.update(leaderUrls());
     const url = picker.current();
     const leftUs = latestUs - clock.monotonicUs();
-    if (leftUs <= 0) take(undefined);
+    if (leftUs <= 0 || isAbandoned?.()) take(undefined);
     else if (url === '') later();
     else {
       step = askPeer({ ...rest, url, timeoutMs: leftUs / 1000 }, (answer) => {

@@ -20,15 +20,15 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { AskLeader } from '../consensus/ask-leader.js';
-import { leaseIn, type LeaseView, questionFor } from './lease-of-leader.js';
+import { LeaseForwarder } from './lease-forwarder.js';
+import type { ForwardedKind, LeaseView } from './lease-of-leader.js';
 import type { Proposals } from '../requests/propose.js';
 import { type Lease, Logged } from '../../lease/lease-table.js';
 
 /** The other members match on the words, and ask the next. */
 const NOT_PRIMARY = etcdError(Code.unknown, 'not a primary lessor');
-
-const HEADERS = [['Content-Type', 'application/protobuf']] as const;
-const STALE_CONNECTION_MS = 2000;
+/** The response to a batched renewal, which must not hold up the others until the revocation. */
+export const EXPIRING = etcdError(Code.unavailable, 'the lease is about to be revoked');
 
 /** undefined: there is no such lease. */
 export type LeaseAnswer = (answer: LeaseView | undefined | EtcdError) => void;
@@ -56,6 +56,7 @@ export interface LeaseQuestion {
   readonly isFromPeer: boolean;
   /** Which keys hang on it. */
   readonly wantsKeys?: boolean;
+  readonly isBatched?: boolean;
 }
 
 /** A question under way. */
@@ -64,8 +65,9 @@ class Question {
   readonly isRenewal: boolean;
   readonly isFromPeer: boolean;
   readonly wantsKeys: boolean;
+  readonly isBatched: boolean;
   /** When it gives up waiting for a primary. */
-  readonly latestUs: number;
+  latestUs: number;
   private readonly answer: LeaseAnswer;
   isOver = false;
   /** Where it waits, and until when at most. */
@@ -81,6 +83,7 @@ class Question {
     this.isRenewal = asked.isRenewal;
     this.isFromPeer = asked.isFromPeer;
     this.wantsKeys = asked.wantsKeys === true;
+    this.isBatched = asked.isBatched === true;
     this.latestUs = latestUs;
     this.answer = answer;
   }
@@ -111,9 +114,16 @@ export class LeaseRequests {
   private readonly forPrimary = new Set<Question>();
   private readonly forApply = new Set<Question>();
   private readonly forRevocation = new Map<LeaseId, Set<Question>>();
+  /** Separate, so that no other request delays a renewal. */
+  private readonly forwarders: Readonly<Record<ForwardedKind, LeaseForwarder>>;
 
   constructor(ports: LeaseRequestsPorts) {
     this.ports = ports;
+    this.forwarders = {
+      renewal: new LeaseForwarder(ports, 'renewal'),
+      ttl: new LeaseForwarder(ports, 'ttl'),
+      keys: new LeaseForwarder(ports, 'keys'),
+    };
   }
 
   /**
@@ -134,6 +144,7 @@ export class LeaseRequests {
 
   /** Whoever was asked may be gone, and never answer. */
   onLeaderChanged(): void {
+    for (const forwarder of Object.values(this.forwarders)) forwarder.reset();
     this.resume(this.forPrimary);
   }
 
@@ -161,6 +172,14 @@ export class LeaseRequests {
     }
   }
 
+  /** A pause of this process does not count towards the timeouts. */
+  postpone(pauseUs: number): void {
+    for (const question of [...this.forPrimary, ...this.forApply]) {
+      question.latestUs += pauseUs;
+      question.deadlineUs += pauseUs;
+    }
+  }
+
   /** Called by the member's ticker. */
   expire(nowUs: number): void {
     for (const question of [...this.forPrimary]) {
@@ -170,10 +189,12 @@ export class LeaseRequests {
     for (const question of [...this.forApply]) {
       if (question.deadlineUs <= nowUs) question.finish(Errors.timeoutWaitAppliedIndex);
     }
+    for (const forwarder of Object.values(this.forwarders)) forwarder.tick(nowUs);
   }
 
   /** The member stops: everyone is told. */
   stop(): void {
+    for (const forwarder of Object.values(this.forwarders)) forwarder.reset();
     for (const place of [this.forPrimary, this.forApply, ...this.forRevocation.values()]) {
       for (const question of [...place]) question.finish(Errors.stopped);
     }
@@ -201,19 +222,11 @@ export class LeaseRequests {
       return;
     }
     if (question.isOver) return;
-    const { latestUs, isRenewal } = question;
+    const { id, latestUs, isRenewal, wantsKeys } = question;
     this.wait(question, this.forPrimary, latestUs);
     if (!this.ports.otherLeads()) return;
-    const asked = { ...questionFor(question), latestUs, method: 'POST', headers: HEADERS } as const;
-    question.atLeader = this.ports.askLeader(
-      { ...asked, staleAfterMs: STALE_CONNECTION_MS },
-      (answer) => {
-        const lease = answer === undefined ? undefined : leaseIn(answer, isRenewal);
-        if (lease === undefined) return false;
-        question.finish(lease === 'unknown' ? undefined : lease);
-        return true;
-      },
-    );
+    const kind = isRenewal ? 'renewal' : wantsKeys ? 'keys' : 'ttl';
+    question.atLeader = this.forwarders[kind].forward(id, (lease) => question.finish(lease));
   }
 
   private afterApply(question: Question): void {
@@ -236,6 +249,7 @@ export class LeaseRequests {
     // Reckoned now, if the promotion has not come to this lease yet.
     const isExpired = lease !== undefined && lessor.expiryUs(lease) <= nowUs();
     if (lease === undefined || !question.isRenewal) question.finish(lease);
+    else if (isExpired && question.isBatched) question.finish(EXPIRING);
     else if (isExpired) {
       const place = this.forRevocation.get(lease.id) ?? new Set();
       this.forRevocation.set(lease.id, place);
