@@ -107,6 +107,7 @@ export class Member {
       advertisePeerUrls: options.advertisePeerUrls,
       connectTimeoutMs: CONNECT_MS + options.electionTimeoutMs,
       silence: { readMs: options.peerReadTimeoutMs, writeMs: options.peerWriteTimeoutMs },
+      queueBytesMax: options.heldRequestsBytes,
       localHost: options.featureGates.SetMemberLocalAddr
         ? localHostOf(options.advertisePeerUrls)
         : undefined,

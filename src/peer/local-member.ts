@@ -29,6 +29,8 @@ export interface LocalMember {
   readonly timers: Timers;
   readonly client: HttpClient;
   readonly silence: StreamSilence;
+  /** The entries that may wait for one stream or pipeline. */
+  readonly queueBytesMax: number;
   /** Where the others may answer, as they are told with each request. */
   readonly peerUrls: readonly string[];
   /** See `withTlsForms`. */

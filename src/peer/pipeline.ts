@@ -14,6 +14,7 @@ import { identityHeaders, type LocalMember } from './local-member.js';
 import { placeOf } from './peer-url.js';
 import { logRejection } from './rejection-log.js';
 import type { RemoteMember } from './stream-reader.js';
+import { MessageQueue } from './message-queue.js';
 
 const ANSWER_BYTES_MAX = 65_536;
 const CONTENT_TYPE: HttpHeader = ['Content-Type', 'application/protobuf'];
@@ -30,25 +31,28 @@ export class Pipeline {
   private readonly remote: RemoteMember;
   /** One of its messages did not arrive. */
   private readonly lost: () => void;
-  private waiting: Message[] = [];
+  private readonly waiting: MessageQueue;
   private readonly underWay = new Set<{ cancel(): void }>();
 
   constructor(local: LocalMember, remote: RemoteMember, lost: () => void) {
     this.local = local;
     this.remote = remote;
     this.lost = lost;
+    this.waiting = new MessageQueue({
+      messagesMax: PEER_POSTS_WAITING_MAX,
+      bytesMax: local.queueBytesMax,
+    });
   }
 
   /** False: dropped. */
   send(message: Message): boolean {
-    if (this.underWay.size < PEER_POSTS_MAX) this.post(message);
-    else if (this.waiting.length < PEER_POSTS_WAITING_MAX) this.waiting.push(message);
-    else return false;
+    if (this.underWay.size >= PEER_POSTS_MAX) return this.waiting.push(message);
+    this.post(message);
     return true;
   }
 
   stop(): void {
-    this.waiting = [];
+    this.waiting.takeAll();
     for (const post of this.underWay) post.cancel();
     this.underWay.clear();
     this.remote.status.ended();

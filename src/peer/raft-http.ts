@@ -24,6 +24,7 @@ export interface RaftHttpOptions {
   readonly advertisePeerUrls: readonly string[];
   readonly connectTimeoutMs: number;
   readonly silence: StreamSilence;
+  readonly queueBytesMax: number;
   readonly localHost: string | undefined;
   /** For members with `https` URLs. */
   readonly tls?: HttpClientOptions['tls'];
@@ -55,11 +56,22 @@ export class RaftHttp {
   }
 
   connect(host: PeerHost): PeerTransport {
-    const { log, metrics, silence, advertisePeerUrls: peerUrls } = this.options;
+    const { log, metrics, silence, queueBytesMax, advertisePeerUrls: peerUrls } = this.options;
     const { clock, timers } = this.options.host;
     const { client } = this;
     const throttledLog = new ThrottledLog(log, clock);
-    const local = { host, log, throttledLog, metrics, clock, timers, client, silence, peerUrls };
+    const local = {
+      host,
+      log,
+      throttledLog,
+      metrics,
+      clock,
+      timers,
+      client,
+      silence,
+      queueBytesMax,
+      peerUrls,
+    };
     const transport = new Transport({ ...local, triesTls: this.options.triesTls });
     this.handler = new RaftHandler(local, transport);
     return transport;

@@ -3,6 +3,9 @@
 //
 // A stream that is lost, refused or silent is asked for again, at most every 100 ms, for ever. etcd
 // means to give up a silent one after 5 s, too, but its deadline has no effect in 3.7.3.
+//
+// A silent stream is replaced, but stays open. Its writer may only be paused, and would then write
+// proposals into a closed connection before it notices. Raft does not repeat those.
 // Source: etcd rafthttp/stream.go (streamReader).
 
 import { latin1 } from '../base/bytes.js';
@@ -10,6 +13,7 @@ import { PEER_HEARTBEAT_MS, PEER_REDIAL_MS } from '../base/limits.js';
 import { hex, type MemberId } from '../base/units.js';
 import { compareVersions, MIN_PEER_VERSION, parseVersion } from '../base/version.js';
 import type { NetworkError, TimerHandle } from '../host/host.js';
+import { afterSilence } from '../host/silence-timer.js';
 import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Http1Headers } from '../wire/http1.js';
 import { FEATURES_HEADER } from './link-report.js';
@@ -41,6 +45,10 @@ type StreamState = 'open' | 'closed' | 'refused';
 const REFUSALS: readonly string[] = ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'];
 /** More than heartbeats and reports, and less than a full TCP segment. */
 const BULK_BYTES_MIN = 512;
+/** A paused peer leaves one for each read timeout, because its kernel accepts every dial. */
+const REPLACED_STREAMS_MAX = 32;
+/** Long enough for a busy member to read all of its sockets. */
+const GRACE_MS_MIN = 50;
 const GONE = 410;
 const REFUSAL_BYTES_MAX = 256;
 
@@ -50,6 +58,9 @@ export class StreamReader {
   private readonly remote: StreamPeer;
   private readonly kind: StreamKind;
   private dialled: Dialled | undefined = undefined;
+  /** Silent streams that are still read, oldest first. */
+  private readonly replaced: Dialled[] = [];
+  private cleanup: TimerHandle | undefined = undefined;
   private timer: TimerHandle | undefined = undefined;
   private dialledAtUs = 0;
   private isStopped = false;
@@ -77,18 +88,36 @@ export class StreamReader {
     this.isStopped = true;
     this.timer?.cancel();
     this.dialled?.cancel();
+    this.cleanup?.cancel();
+    this.closeReplaced();
   }
 
   private dial(): void {
     this.dialledAtUs = this.local.clock.monotonicUs();
     this.dialled = new Dialled(this.local, this.remote, this.kind, (state) => {
       this.state = state;
-      if (state !== 'open') this.dialLater();
+      this.cleanup?.cancel();
+      if (state === 'open') this.closeReplacedLater();
+      else this.dialLater();
       if (!this.isStopped) this.remote.onStreamChange();
     });
   }
 
+  /** The writer has moved to the new stream, but its last messages may still be in flight. */
+  private closeReplacedLater(): void {
+    if (this.replaced.length === 0) return;
+    const { timers, silence } = this.local;
+    this.cleanup = afterSilence(timers, silence.readMs, () => this.closeReplaced());
+  }
+
+  private closeReplaced(): void {
+    for (const stream of this.replaced.splice(0)) stream.cancel();
+  }
+
   private dialLater(): void {
+    if (this.dialled?.isReplaced) this.replaced.push(this.dialled);
+    // The oldest is the one that the writer uses first when it resumes.
+    if (this.replaced.length > REPLACED_STREAMS_MAX) this.replaced.splice(1, 1)[0].cancel();
     this.dialled = undefined;
     if (this.isStopped) return;
     const passedMs = (this.local.clock.monotonicUs() - this.dialledAtUs) / 1000;
@@ -109,6 +138,8 @@ class Dialled implements HttpStreamEvents {
   private timer: TimerHandle | undefined = undefined;
   heardAtUs: number;
   bulkAtUs: number | undefined = undefined;
+  /** It still delivers messages, but no longer counts as the stream from this peer. */
+  isReplaced = false;
   /** 0 until the answer has begun. */
   private status = 0;
   private refusal = '';
@@ -176,6 +207,7 @@ class Dialled implements HttpStreamEvents {
       this.give(OTHER_HISTORY);
       return;
     }
+    if (this.isReplaced) return;
     this.remote.status.succeeded();
     this.local.log.info('established TCP streaming connection with remote peer', this.fields());
     this.onState('open');
@@ -229,6 +261,10 @@ class Dialled implements HttpStreamEvents {
     if (this.isOver) return;
     this.isOver = true;
     this.timer?.cancel();
+    if (!this.isReplaced) this.reportLoss(reason, state);
+  }
+
+  private reportLoss(reason: string | undefined, state: StreamState): void {
     const { remote, kind, local } = this;
     if (this.status === 200) {
       const error = reason ?? 'EOF';
@@ -259,8 +295,19 @@ class Dialled implements HttpStreamEvents {
     const { clock, timers, silence } = this.local;
     this.timer = timers.after(delayMs, () => {
       const silentMs = (clock.monotonicUs() - this.heardAtUs) / 1000;
-      if (silentMs >= silence.readMs) this.onSilence(silentMs);
+      if (silentMs >= silence.readMs) this.confirmSilence(silentMs);
       else this.listen(silence.readMs - silentMs);
+    });
+  }
+
+  /** A timer is late if this process was paused. The peer then gets that time again. */
+  private confirmSilence(silentMs: number): void {
+    const { timers, silence } = this.local;
+    const { heardAtUs } = this;
+    const graceMs = Math.min(silence.readMs, GRACE_MS_MIN + silentMs - silence.readMs);
+    this.timer = afterSilence(timers, graceMs, () => {
+      if (this.heardAtUs === heardAtUs) this.onSilence(silentMs);
+      else this.listen(0);
     });
   }
 
@@ -268,7 +315,9 @@ class Dialled implements HttpStreamEvents {
   private onSilence(silentMs: number): void {
     const { local, remote, url } = this;
     const place = placeOf(url);
-    this.give(`no data received for ${silentMs} ms`);
+    this.isReplaced = true;
+    this.reportLoss(`no data received for ${silentMs} ms`, 'closed');
+    if (place !== undefined) local.client.cutIdleStreams(place);
     remote.urls.failed(url);
     if (this.status !== 200 || this.kind.name !== 'message' || place === undefined) return;
     local.client.cutSilent(place, silentMs - PEER_HEARTBEAT_MS);

@@ -3,7 +3,7 @@
 //
 // What is sent in a turn leaves in one write, but for large frames, which leave at once. While the
 // socket is full messages wait, up to a bound; beyond it they are dropped, and raft is told. The
-// stream is cut when the other member asks for a new one.
+// stream ends when the other member asks for a new one, without losing a proposal.
 //
 // A full socket does not show whether a slow link makes progress; only the reader sees that. An etcd-ts
 // reader dials again when its stream is silent. Go etcd's does not, so its stream has a write timeout.
@@ -13,14 +13,16 @@ import { concatBytes } from '../base/bytes.js';
 import { PEER_HEARTBEAT_MS, PEER_STREAM_MESSAGES_MAX } from '../base/limits.js';
 import { hex } from '../base/units.js';
 import type { Address, TimerHandle } from '../host/host.js';
+import { afterSilence } from '../host/silence-timer.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
-import type { Message } from '../wire/gen/raftpb.js';
+import { type Message, MessageType } from '../wire/gen/raftpb.js';
 import { type Frame, REFERENCED_BYTES_MIN } from './append-frames.js';
 import { acceptsLinkReports } from './link-report.js';
 import type { LocalMember } from './local-member.js';
 import { slowTransferMs } from './pipeline.js';
 import type { FrameMemory, StreamKind } from './stream-kinds.js';
 import type { StreamPeer } from './stream-reader.js';
+import { MessageQueue } from './message-queue.js';
 
 /** Frames are written without waiting for more once they have this size. */
 const JOINED_BYTES_MAX = 65_536;
@@ -36,7 +38,7 @@ export class StreamWriter {
   private frames: Uint8Array[] = [];
   private framesBytes = 0;
   /** Held back by a full socket. */
-  private waiting: Message[] = [];
+  private readonly waiting: MessageQueue;
   private isFull = false;
   private isEtcdTs = false;
   private attachedAtUs = 0;
@@ -48,23 +50,35 @@ export class StreamWriter {
     this.remote = remote;
     this.kind = kind;
     this.memory = memory;
+    this.waiting = new MessageQueue({
+      messagesMax: PEER_STREAM_MESSAGES_MAX,
+      bytesMax: local.queueBytesMax,
+    });
     this.encode = kind.encoder(memory);
   }
 
   /** The other member reads from now on. */
   attach(exchange: HttpExchange): void {
-    if (this.exchange !== undefined) this.cut();
+    // Raft repeats every other kind of message.
+    const proposals = this.waiting.takeAll().filter(({ type }) => type === MessageType.prop);
+    this.flush();
+    // The reader may still read the old stream. If not, the server's idle timeout closes it.
+    this.exchange?.end();
+    this.forget();
     this.exchange = exchange;
     this.isEtcdTs = acceptsLinkReports(exchange);
     this.attachedAtUs = this.local.clock.monotonicUs();
     this.encode = this.kind.encoder(this.memory);
-    exchange.onDrain(() => this.drained());
+    exchange.onDrain(() => {
+      if (exchange === this.exchange) this.drained();
+    });
     exchange.onClose(() => {
       if (exchange === this.exchange) this.lose('the peer closed the stream');
     });
     this.remote.status.succeeded();
     this.local.log.info('established TCP streaming connection with remote peer', this.fields());
     this.beat();
+    for (const proposal of proposals) this.send(proposal);
   }
 
   get remoteAddress(): Address | undefined {
@@ -77,11 +91,7 @@ export class StreamWriter {
 
   /** HOT: bench/load. False: dropped. */
   send(message: Message): boolean {
-    if (this.isFull) {
-      if (this.waiting.length >= PEER_STREAM_MESSAGES_MAX) return false;
-      this.waiting.push(message);
-      return true;
-    }
+    if (this.isFull) return this.waiting.push(message);
     this.push(this.encode(message));
     return true;
   }
@@ -134,7 +144,7 @@ export class StreamWriter {
     const { timers, silence } = this.local;
     const limitMs = silence.writeMs + slowTransferMs(writtenBytes);
     this.stall?.cancel();
-    this.stall = timers.after(limitMs, () => {
+    this.stall = afterSilence(timers, limitMs, () => {
       const wouldRedial = this.isEtcdTs && this.remote.status.activeSinceUs !== undefined;
       if (wouldRedial) this.waitForRoom(0);
       else this.lose(`the peer read no data for ${limitMs} ms`);
@@ -146,10 +156,8 @@ export class StreamWriter {
     this.stall?.cancel();
     const { waiting } = this;
     this.isFull = false;
-    let at = 0;
-    while (at < waiting.length && !this.isFull) this.push(this.encode(waiting[at++] as Message));
+    while (waiting.length > 0 && !this.isFull) this.push(this.encode(waiting.shift() as Message));
     this.flush();
-    this.waiting = waiting.slice(at);
   }
 
   /** At once, and then regularly: the reader gives up a silent stream. */
@@ -171,10 +179,14 @@ export class StreamWriter {
 
   private cut(): void {
     this.exchange?.abort();
+    this.forget();
+  }
+
+  private forget(): void {
     this.exchange = undefined;
     this.frames = [];
     this.framesBytes = 0;
-    this.waiting = [];
+    this.waiting.takeAll();
     this.isFull = false;
     this.heartbeat?.cancel();
     this.stall?.cancel();

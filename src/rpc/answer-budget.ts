@@ -16,6 +16,7 @@ import {
   UNREAD_SWEEP_MS,
 } from '../base/limits.js';
 import type { TimerHandle, Timers } from '../host/host.js';
+import { afterSilence } from '../host/silence-timer.js';
 import type { Share } from './share.js';
 
 /** A connection. */
@@ -107,7 +108,7 @@ export class AnswerBudget {
     if (this.sweep !== undefined) return;
     // What was taken before does not count.
     for (const each of this.options.users()) each.takenBytes();
-    this.sweep = this.options.timers.after(UNREAD_SWEEP_MS, this.cutIdle);
+    this.sweep = afterSilence(this.options.timers, UNREAD_SWEEP_MS, this.cutIdle);
   }
 
   forget(user: BudgetUser): void {
@@ -141,7 +142,7 @@ export class AnswerBudget {
   private readonly cutIdle = (): void => {
     this.sweep = undefined;
     if (this.waiting.size === 0) return;
-    this.sweep = this.options.timers.after(UNREAD_SWEEP_MS, this.cutIdle);
+    this.sweep = afterSilence(this.options.timers, UNREAD_SWEEP_MS, this.cutIdle);
     // A share grows when other tenants release theirs.
     this.arrange();
     if (this.hasRoom()) return;

@@ -30,6 +30,7 @@ import type {
   TlsServerOptions,
 } from '../host/host.js';
 import { UnverifiedClientError } from '../host/host.js';
+import { afterSilence } from '../host/silence-timer.js';
 import { CLIENT_PREFACE } from '../wire/http2/frames.js';
 import type { OnDisconnect } from './disconnect-log.js';
 import { type FirstProtocol, protocolOf, TLS_HANDSHAKE } from './first-bytes.js';
@@ -227,7 +228,7 @@ class Sniffer implements ConnectionEvents {
 
   begin(): void {
     const { timers, onDisconnect } = this.port.options;
-    this.timer = timers.after(SNIFF_TIMEOUT_MS, () => {
+    this.timer = afterSilence(timers, SNIFF_TIMEOUT_MS, () => {
       onDisconnect?.(this.peer().address, 'no_request');
       this.drop();
     });

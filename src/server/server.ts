@@ -68,9 +68,14 @@ export interface ServerPorts {
   readonly onRemoved: () => void;
 }
 
+/** Shorter delays of a tick come from load, and count towards the request timeout. */
+const PAUSE_US_MIN = 500_000;
+
 /** The steps of one part of a member. Each step runs for all parts, in the order of `makeParts`. */
 interface Part {
   start?(ready: () => void): void;
+  /** Before a tick that is late: the process did not run for this long. */
+  postpone?(pauseUs: number): void;
   tick?(nowUs: number): void;
   /** Ends its background work, also after a fatal error. */
   stop?(): void;
@@ -416,7 +421,11 @@ export class Server {
       { stop: () => this.watch.close() },
       { stop: () => this.apply.stop() },
       { tick: (nowUs) => this.leader.onTick(nowUs) },
-      { tick: (nowUs) => requests.expire(nowUs), drain: () => requests.stop() },
+      {
+        postpone: (pauseUs) => requests.postpone(pauseUs),
+        tick: (nowUs) => requests.expire(nowUs),
+        drain: () => requests.stop(),
+      },
       { tick: (nowUs) => this.replica?.tick(nowUs) },
       { tick: () => this.isReady && this.availability.tick() },
       { tick: (nowUs) => this.counters.expire(nowUs) },
@@ -427,6 +436,7 @@ export class Server {
       },
       {
         start: () => leaseTime.start(),
+        postpone: (pauseUs) => leaseTime.requests.postpone(pauseUs),
         tick: (nowUs) => leaseTime.expire(nowUs),
         stop: () => leaseTime.stop(),
         drain: () => this.leases.stop(),
@@ -665,8 +675,11 @@ export class Server {
 
   private tickLater(): void {
     const { host, options } = this.ports;
+    const dueUs = host.clock.monotonicUs() + options.heartbeatIntervalMs * 1000;
     this.ticker = host.timers.after(options.heartbeatIntervalMs, () => {
       this.tickLater();
+      const lateUs = host.clock.monotonicUs() - dueUs;
+      if (lateUs >= PAUSE_US_MIN) for (const part of this.parts) part.postpone?.(lateUs);
       for (const part of this.parts) part.tick?.(host.clock.monotonicUs());
     });
   }

@@ -13,6 +13,7 @@ import { simulateFalseAlarms } from './suites/false-alarm-simulation.js';
 import { simulateHarm } from './suites/harm-simulation.js';
 import { simulateLeases } from './suites/lease-simulation.js';
 import { simulateMigration } from './suites/migration-simulation.js';
+import { simulatePauses } from './suites/pause-simulation.js';
 import { simulateReclaim } from './suites/reclaim-simulation.js';
 import { simulateScaling } from './suites/scaling-simulation.js';
 import { simulateSessions } from './suites/session-simulation.js';
@@ -72,6 +73,10 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
   '--stalls': {
     about: 'hung disks, which clients with all endpoints must not notice',
     run: simulateStall,
+  },
+  '--pauses': {
+    about: 'pauses of any members for 1 to 60 s, which requests with time left must survive',
+    run: simulatePauses,
   },
   '--harm': {
     about: 'one fault with and without --fast-failover, which must do no more harm',

@@ -80,6 +80,7 @@ export class PeerMember implements PeerHost {
       advertisePeerUrls: [this.url],
       connectTimeoutMs: 2000,
       silence: { readMs: 5000, writeMs: 5000 },
+      queueBytesMax: 8_000_000,
       localHost: undefined,
       tls: (serverName) => ({ serverName, skipVerification: true, alpn: [] }),
     });

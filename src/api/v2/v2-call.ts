@@ -5,6 +5,7 @@ import { V2_COPYING_KEY } from '../../base/key-space.js';
 import { Code, Errors, type StatusCode } from '../../base/errors.js';
 import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
+import { afterSilence } from '../../host/silence-timer.js';
 import type { AnswerGate, GateCall } from '../../rpc/answer-gate.js';
 import type { LocalCall, LocalCallEvents } from '../../rpc/grpc/local-call.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
@@ -76,7 +77,7 @@ export class V2Call implements BodyHolder {
     this.route = route;
     this.gate = ports.grpc.openGate(exchange.peer, () => this.abort(), ports.grpc.httpBudget);
     this.caller = new V2Caller(ports, exchange, this.gate);
-    this.deadline = ports.server.host.timers.after(V2_REQUEST_MS, () =>
+    this.deadline = afterSilence(ports.server.host.timers, V2_REQUEST_MS, () =>
       this.refuse(Errors.timeout),
     );
     exchange.onClose(() => this.close());
@@ -115,7 +116,7 @@ export class V2Call implements BodyHolder {
     if (waiting.size === 1) start();
     else {
       const cause = `the request waited ${V2_QUEUE_MS / 1000} s for ${awaited}, and had no effect; try again`;
-      patience = server.host.timers.after(V2_QUEUE_MS, () =>
+      patience = afterSilence(server.host.timers, V2_QUEUE_MS, () =>
         this.fail(new V2Error('internal', cause)),
       );
     }

@@ -84,7 +84,12 @@ export class ChannelShared {
     const { clock, timers } = options;
     this.flusher = new Flusher(options);
     this.callWheel = new DeadlineWheel({ clock, timers, tickMs: CALL_TICK_MS });
-    this.keepaliveWheel = new DeadlineWheel({ clock, timers, tickMs: KEEPALIVE_TICK_MS });
+    this.keepaliveWheel = new DeadlineWheel({
+      clock,
+      timers,
+      tickMs: KEEPALIVE_TICK_MS,
+      skipsPauses: true,
+    });
   }
 }
 

@@ -84,7 +84,12 @@ export class GrpcServer {
     this.options = options;
     const { clock, timers } = options;
     this.callWheel = new DeadlineWheel({ clock, timers, tickMs: CALL_TICK_MS });
-    this.keepaliveWheel = new DeadlineWheel({ clock, timers, tickMs: KEEPALIVE_TICK_MS });
+    this.keepaliveWheel = new DeadlineWheel({
+      clock,
+      timers,
+      tickMs: KEEPALIVE_TICK_MS,
+      skipsPauses: true,
+    });
     this.flusher = new Flusher(options);
     const bytesMax = options.outputBytesMax ?? HTTP2_OUTPUT_BYTES_MAX;
     this.outputTotal = { bytes: 0, bytesMax };

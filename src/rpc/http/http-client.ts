@@ -20,6 +20,7 @@ import {
   type Timers,
   type TlsClientOptions,
 } from '../../host/host.js';
+import { afterSilence } from '../../host/silence-timer.js';
 import {
   chunkOf,
   encodeHead,
@@ -98,6 +99,8 @@ export interface HttpClientOptions {
 const READING_METHODS: readonly string[] = ['GET', 'HEAD'];
 /** A request that is given up after this long without a response discredits the idle connections. */
 const SUSPECT_AFTER_MS = 1000;
+/** A peer closes a connection that is idle for 10 s, which a process that was paused has not seen yet. */
+const TRUSTED_IDLE_MS = 8000;
 
 type Destination = Pick<HttpRequest, 'address' | 'serverName'>;
 
@@ -140,6 +143,11 @@ export class HttpClient {
     for (const connection of [...this.all])
       if (connection.key === key && connection.silentMs >= silentMs && !connection.isUploading)
         connection.cut();
+  }
+
+  /** Makes the next stream to this server use a new connection. */
+  cutIdleStreams(destination: Destination): void {
+    this.cutIdle(poolOf({ ...destination, isLongLived: true }), 0);
   }
 
   /** Cuts everything; streams end with an error. */
@@ -215,6 +223,7 @@ class ClientExchange implements HttpClientStream {
   }
 
   begin(): void {
+    if (!isIdempotent(this.request)) this.client.cutIdle(poolOf(this.request), TRUSTED_IDLE_MS);
     // A body in pieces cannot be sent again if the kept connection is closed just now.
     const { staleAfterMs } = this.request;
     const idle = this.hasWholeBody() ? this.client.takeIdle(poolOf(this.request)) : undefined;
@@ -222,7 +231,8 @@ class ClientExchange implements HttpClientStream {
     this.wasReused = true;
     const { clock, timers } = this.client.options;
     this.reusedAtUs = clock.monotonicUs();
-    if (staleAfterMs !== undefined) this.staleTimer = timers.after(staleAfterMs, () => this.cut());
+    if (staleAfterMs !== undefined)
+      this.staleTimer = afterSilence(timers, staleAfterMs, () => this.cut());
     this.send(idle);
   }
 
@@ -347,10 +357,8 @@ class ClientExchange implements HttpClientStream {
   lose(error: NetworkError | undefined): void {
     if (this.isOver) return;
     const mayRepeat = this.wasReused && !this.hasAnswer;
-    const { method, staleAfterMs } = this.request;
-    const isIdempotent = READING_METHODS.includes(method) || staleAfterMs !== undefined;
     this.staleTimer?.cancel();
-    if (mayRepeat && isIdempotent && !this.client.isClosed) return this.connect();
+    if (mayRepeat && isIdempotent(this.request) && !this.client.isClosed) return this.connect();
     this.fail(error);
   }
 
@@ -530,7 +538,9 @@ class WholeAnswer implements HttpStreamEvents {
   begin(stream: HttpClientStream, timers: Timers, timeoutMs: number | undefined): void {
     this.stream = stream;
     if (timeoutMs === undefined || this.isDone) return;
-    this.timer = timers.after(timeoutMs, () => this.fail('ETIMEDOUT', 'response timed out'));
+    this.timer = afterSilence(timers, timeoutMs, () =>
+      this.fail('ETIMEDOUT', 'response timed out'),
+    );
   }
 
   cancel(): void {
@@ -572,8 +582,12 @@ function keyOf({ address, serverName }: Destination): string {
   return serverName === undefined ? where : `${where} ${serverName}`;
 }
 
-function poolOf(request: HttpRequest): string {
+function poolOf(request: Destination & Pick<HttpRequest, 'isLongLived'>): string {
   return request.isLongLived ? `${keyOf(request)} streams` : keyOf(request);
+}
+
+function isIdempotent({ method, staleAfterMs }: HttpRequest): boolean {
+  return READING_METHODS.includes(method) || staleAfterMs !== undefined;
 }
 
 function lost(): NetworkError {

@@ -62,7 +62,7 @@ export class HttpServer {
   constructor(options: HttpServerOptions) {
     this.options = options;
     const { clock, timers } = options;
-    this.wheel = new DeadlineWheel({ clock, timers, tickMs: TICK_MS });
+    this.wheel = new DeadlineWheel({ clock, timers, tickMs: TICK_MS, skipsPauses: true });
   }
 
   accept(connection: Connection, peer: Peer, firstBytes: Uint8Array): void {

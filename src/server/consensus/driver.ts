@@ -34,6 +34,7 @@ import {
 } from '../../base/limits.js';
 import type { Index, MemberId } from '../../base/units.js';
 import type { PeerTransport } from '../../peer/ports.js';
+import { MessageQueue } from '../../peer/message-queue.js';
 import type { Raft, Ready, StorageAppend, StorageApply } from '../../raft/raft.js';
 import type { Wal } from '../../storage/wal/wal.js';
 import { EntryType, type Message, MessageType, type Snapshot } from '../../wire/gen/raftpb.js';
@@ -58,6 +59,8 @@ export interface DriverPorts {
   /** Before the core's output is taken: proposals and read requests of this turn go in. */
   readonly flushRequests: () => void;
   readonly onLeadership: (ready: NonNullable<Ready['softState']>) => void;
+  /** Of the proposals of other members that wait here. */
+  readonly forwardedBytesMax: number;
   readonly onReadState: (context: Uint8Array, index: Index) => void;
   /** Committed entries, in order; calls `done` when all are applied. */
   readonly apply: (work: StorageApply, done: () => void) => void;
@@ -80,11 +83,15 @@ export class Driver {
   /** The commit index of a change of the members is being written. */
   private storesChange = false;
   /** Proposals of other members, and for how many ticks they have waited. */
-  private passedOn: Message[] = [];
+  private readonly passedOn: MessageQueue;
   private passedOnTicks = 0;
 
   constructor(ports: DriverPorts) {
     this.ports = ports;
+    this.passedOn = new MessageQueue({
+      messagesMax: PROPOSALS_PASSED_ON_MAX,
+      bytesMax: ports.forwardedBytesMax,
+    });
   }
 
   /** Makes sure that the core's output is looked at when this turn ends. */
@@ -97,7 +104,7 @@ export class Driver {
   tick(): void {
     if (this.stopped) return;
     this.ports.raft.tick();
-    if (++this.passedOnTicks > PROPOSALS_PASSED_ON_TICKS_MAX) this.passedOn = [];
+    if (++this.passedOnTicks > PROPOSALS_PASSED_ON_TICKS_MAX) this.passedOn.takeAll();
     this.scheduleTurn();
   }
 
@@ -105,7 +112,7 @@ export class Driver {
   receive(message: Message): void {
     if (this.stopped) return;
     if (message.type !== MessageType.prop) this.ports.raft.step(message);
-    else if (this.passedOn.length < PROPOSALS_PASSED_ON_MAX) this.passedOn.push(message);
+    else this.passedOn.push(message);
     this.scheduleTurn();
   }
 
@@ -151,8 +158,7 @@ export class Driver {
       return;
     }
     if (!this.ports.takesProposals()) return;
-    const proposals = this.passedOn;
-    this.passedOn = [];
+    const proposals = this.passedOn.takeAll();
     const { raft } = this.ports;
     // Raft would ignore one that is bound to an earlier term too, but log a line for each.
     for (const one of proposals) {

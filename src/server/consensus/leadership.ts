@@ -10,6 +10,7 @@ import type { Logger } from '../../base/log.js';
 import { hex, type MemberId } from '../../base/units.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { TimerHandle, Timers } from '../../host/host.js';
+import { afterSilence } from '../../host/silence-timer.js';
 import type { Raft } from '../../raft/raft.js';
 import { type Answer, DONE } from '../state/applied.js';
 import { chooseSuccessor, type SuccessorPorts } from './successor.js';
@@ -131,7 +132,7 @@ class Handover {
     this.ports = ports;
     this.leadership = leadership;
     this.done = done;
-    this.deadline = ports.timers.after(ports.timeoutMs, () => {
+    this.deadline = afterSilence(ports.timers, ports.timeoutMs, () => {
       this.end(Errors.leaderTransferTimeout);
     });
   }

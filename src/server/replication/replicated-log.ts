@@ -381,6 +381,7 @@ export class ReplicatedLog {
       wal: booted.wal,
       ahead: this.ahead,
       transport: this.commitNotices,
+      forwardedBytesMax: this.ports.options.heldRequestsBytes,
       onForwarded: (from) => this.commitNotices.onForwarded(from, this.raft.lastIndex),
       sendSnapshot: (message) => this.snapshots.send(message),
       installSnapshot: (append, done) => this.snapshots.install(append, done),

@@ -69,6 +69,7 @@ interface Waiter {
   readonly kind: number;
   readonly sinceUs: number;
   deadlineUs: number;
+  readonly callerDeadlineUs: number | undefined;
   readonly answer: Answer;
   readonly caller: ProposalCaller | undefined;
   readonly response: ResponseOptions | undefined;
@@ -167,6 +168,7 @@ export class Proposals {
       kind: request.kind,
       sinceUs,
       deadlineUs,
+      callerDeadlineUs: request.deadlineUs,
       answer,
       caller,
       response: request.response,
@@ -285,6 +287,15 @@ export class Proposals {
     return this.waiters
       .all()
       .filter((waiter) => waiter.entry !== undefined && waiter.term > 0 && waiter.term < term);
+  }
+
+  /** Extends the request timeout, but not past a caller's own deadline. */
+  postpone(pauseUs: number): void {
+    for (const waiter of this.waiters.all()) {
+      const { deadlineUs, callerDeadlineUs = Infinity } = waiter;
+      if (deadlineUs < callerDeadlineUs)
+        waiter.deadlineUs = Math.min(deadlineUs + pauseUs, callerDeadlineUs);
+    }
   }
 
   /** Called by the member's ticker: answers those whose time is over. */

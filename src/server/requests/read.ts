@@ -27,7 +27,7 @@ interface Round {
   /** Contexts of the requests made for this round; an answer to any of them counts. */
   readonly contexts: Set<bigint>;
   readonly readers: ReadAnswer[];
-  readonly deadlineUs: number;
+  deadlineUs: number;
   askedAtUs: number;
   /** Known once the leader has answered. */
   index: Index | undefined;
@@ -135,6 +135,10 @@ export class LinearizableReads {
   askAgain(): void {
     const newest = this.asking.at(-1);
     if (newest !== undefined) this.ask(newest, this.ports.nowUs());
+  }
+
+  postpone(pauseUs: number): void {
+    for (const round of [...this.asking, ...this.confirmed]) round.deadlineUs += pauseUs;
   }
 
   /** Called by the member's ticker. */

@@ -84,6 +84,12 @@ export class Requests {
     this.reads.askAgain();
   }
 
+  /** A pause of this process does not count towards the request timeout. */
+  postpone(pauseUs: number): void {
+    this.proposals.postpone(pauseUs);
+    this.reads.postpone(pauseUs);
+  }
+
   expire(nowUs: number): void {
     this.proposals.expire(nowUs);
     this.reads.expire(nowUs);
