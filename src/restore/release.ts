@@ -4,7 +4,7 @@ import { utf8 } from '../base/bytes.js';
 import { BackupError } from '../host/object-store.js';
 import { newNonce, putObject } from '../storage/archive/envelope.js';
 import { Lineage, releaseOf } from '../storage/archive/lineage.js';
-import { markerName } from '../storage/archive/names.js';
+import { isEncrypted, markerName } from '../storage/archive/names.js';
 import { type Archive, isNamed, resultOf } from './archive-reader.js';
 import { type History, hasUsableBase } from './history.js';
 
@@ -23,7 +23,8 @@ export async function releaseTimeline(
   const { timeline, tip } = history;
   const lineage = new Lineage(histories);
   const head = lineage.headOf(history);
-  if (head !== history) {
+  // Members keep a timeline that they cannot decrypt, also if another one continues it.
+  if (head !== history && !timeline.bases.some(isEncrypted)) {
     throw new BackupError(
       `timeline ${head.timeline.number} continues timeline ${timeline.number}, which expires with it and needs no release`,
     );
@@ -42,5 +43,8 @@ export async function releaseTimeline(
     const target = { store, sealing: { crypto, cipher, key: keys.at(0) } };
     await resultOf<undefined>((done) => putObject(target, name, utf8('released'), done));
   }
-  return [...histories.filter((each) => each !== head && lineage.headOf(each) === head), head];
+  return [
+    ...histories.filter((each) => each !== history && lineage.headOf(each) === history),
+    history,
+  ];
 }

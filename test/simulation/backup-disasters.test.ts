@@ -339,9 +339,41 @@ for (const role of ['follower', 'sole member']) {
     );
     assert.equal(namesOf(cluster, '.start').length, role === 'follower' ? 1 : 2);
     await cluster.write('later', 7, 10_000);
+    if (role === 'sole member') {
+      assert.notDeepEqual(namesOf(cluster, '/v1-2-'), []);
+      await cluster.release('2');
+      await cluster.write('released', 7, 10_000);
+    }
     assert.deepEqual(namesOf(cluster, '/v1-2-'), []);
   });
 }
+
+scenario('an uploader with a wrong key expires only its own timeline', async (cluster) => {
+  await cluster.begin(1, { keyFile: 'key', snapshotIntervalMs: 10_000, retentionMs: 30_000 });
+  await cluster.write('before', 3);
+  const member = cluster.leader();
+  const warnings = [];
+  cluster.onLog = (message) => warnings.push(message);
+  const basesOf = (number) =>
+    namesOf(cluster, `/v1-${number}-`).filter((name) => name.endsWith('.db.enc'));
+  const runWith = async (key) => {
+    cluster.keyOverrides.set(member.name, key);
+    await Promise.all([cluster.crashFor(member, 100), cluster.sleep(3000)]);
+    await cluster.write(key, 9, 10_000);
+  };
+  const bases = basesOf(1);
+  await runWith('wrong key');
+  assert.ok(bases.length > 0);
+  assert.deepEqual(basesOf(1), bases);
+  assert.ok(basesOf(2).length < 7, `${basesOf(2).length} bases`);
+  assert.match(warnings.join(), /keeping an expired timeline .* cannot decrypt/);
+  // The kept timeline stays part of the history when its successor goes.
+  await runWith('third key');
+  await cluster.release('2');
+  await cluster.write('later', 7, 10_000);
+  assert.deepEqual([basesOf(1), basesOf(2)], [bases, []]);
+  assert.doesNotMatch(warnings.join(), /does not continue/);
+});
 
 scenario('a release lets members without a key continue', async (cluster) => {
   await cluster.begin(1);

@@ -5,7 +5,7 @@
 
 import { assert } from '../../base/assert.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
-import type { Extent } from '../../storage/archive/lineage.js';
+import { type Extent, releaseOf } from '../../storage/archive/lineage.js';
 import { listTimelines } from '../../storage/archive/listing.js';
 import type { Base, Predecessor, Timeline } from '../../storage/archive/names.js';
 import { checkObject, isDamage } from '../../storage/archive/object-reading.js';
@@ -21,6 +21,7 @@ import {
 import type { BaseVerifier } from './base-verifier.js';
 import type { OtherTimelines } from './other-timelines.js';
 import type { BackupTarget } from './target.js';
+import { findLocked } from './locked-timelines.js';
 
 export interface Listing {
   readonly extents: readonly Extent[];
@@ -107,11 +108,36 @@ export class Expiry {
       done(undefined);
       return;
     }
-    const ids = plan.map(({ timelineId }) => timelineId);
-    this.confirm(listing, anchor, ids, (error) => {
-      if (error === undefined) this.deleteBefore(listing.own.timeline.id, anchor.base, ids, done);
-      else if (isDamage(error)) this.expire(listing, anchors, done);
-      else done(error);
+    this.keepLocked(listing, anchor, plan, (keptIds) => {
+      if (keptIds instanceof BackupError) return done(keptIds);
+      const allowed = plan.filter(({ timelineId }) => !keptIds.includes(timelineId));
+      if (!allowed.some(hasEffect)) return done(undefined);
+      const confirmedIds = allowed.map(({ timelineId }) => timelineId);
+      this.confirm(listing, anchor, confirmedIds, (error) => {
+        if (error === undefined)
+          this.deleteBefore(listing.own.timeline.id, anchor.base, { confirmedIds, keptIds }, done);
+        else if (isDamage(error)) this.expire(listing, anchors, done);
+        else done(error);
+      });
+    });
+  }
+
+  /** Yields the timelines of the plan that the member cannot decrypt, and the operator has not released. */
+  private keepLocked(
+    { extents, own }: Listing,
+    anchor: Anchor,
+    plan: readonly Deletion[],
+    done: StoreDone<string[]>,
+  ): void {
+    const ended = ownHistory(extents, own)
+      .filter(({ timeline }) => timeline !== anchor.timeline)
+      .filter(({ timeline }) => plan.some(({ timelineId }) => timelineId === timeline.id))
+      .filter((extent) => (releaseOf(extent)?.timeMs ?? Infinity) >= anchor.base.timeMs);
+    findLocked(this.target, ended, (locked) => {
+      if (locked instanceof BackupError) return done(locked);
+      this.others.keep(locked, anchor.timeline.id, (error) =>
+        done(error ?? locked.map(({ timeline }) => timeline.id)),
+      );
     });
   }
 
@@ -142,15 +168,16 @@ export class Expiry {
   private deleteBefore(
     ownId: string,
     { name }: Base,
-    confirmedIds: readonly string[],
+    { confirmedIds, keptIds }: Record<'confirmedIds' | 'keptIds', readonly string[]>,
     done: StoreDone,
   ): void {
     assert(this.target.options.retentionMs > 0, 'a retention of 0 deletes nothing');
     this.list(ownId, done, (listing) => {
       const anchor = this.anchorsOf(listing).find(({ base }) => base.name === name);
       const plan = anchor === undefined ? [] : planExpiry(listing.extents, listing.own, anchor);
-      const isConfirmed = plan.every(({ timelineId }) => confirmedIds.includes(timelineId));
-      runDeletions(this.target.store, isConfirmed ? plan : [], done);
+      const allowed = plan.filter(({ timelineId }) => !keptIds.includes(timelineId));
+      const isConfirmed = allowed.every(({ timelineId }) => confirmedIds.includes(timelineId));
+      runDeletions(this.target.store, isConfirmed ? allowed : [], done);
     });
   }
 }

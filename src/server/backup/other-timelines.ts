@@ -90,6 +90,28 @@ export class OtherTimelines {
     });
   }
 
+  /**
+   * Reports the timelines that retention keeps for lack of their key. Each gets a marker that names
+   * `by`, because the timelines that connect it with this history are about to expire.
+   */
+  keep([locked, ...rest]: readonly Extent[], by: string, done: StoreDone): void {
+    if (locked === undefined) {
+      done(undefined);
+      return;
+    }
+    const { timeline, tip } = locked;
+    if (releaseOf(locked) === undefined) {
+      this.member.log.warn(
+        'keeping an expired timeline of the backup that this member cannot decrypt; correct --backup-key-file, or run "etcdutl backup release"',
+        { timeline: timeline.id },
+      );
+    }
+    const next: StoreDone = (error) => (error ? done(error) : this.keep(rest, by, done));
+    if (validMarkers(locked).some((marker) => marker.kind === 'superseded' && marker.by === by))
+      next(undefined);
+    else this.target.mark(timeline.id, tip, { kind: 'superseded', by }, next);
+  }
+
   private extentOf(id: string): Extent | undefined {
     return this.extents.find(({ timeline }) => timeline.id === id);
   }

@@ -7,7 +7,12 @@ import { hex } from '../../base/units.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
 import { readOrigin } from '../../storage/archive/ancestry-file.js';
 import { listSegments, listTimelines } from '../../storage/archive/listing.js';
-import type { Link, Segment, Timeline } from '../../storage/archive/names.js';
+import {
+  isEncrypted,
+  type Link,
+  type Segment,
+  type Timeline,
+} from '../../storage/archive/names.js';
 import type { Ancestry } from './ancestry.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 
@@ -75,7 +80,7 @@ export class Survey {
         );
       }
       const encrypted = timelines.find(
-        (each) => isEncrypted(each) && !this.ports.isReleased(each.id),
+        (each) => each.bases.some(isEncrypted) && !this.ports.isReleased(each.id),
       );
       if (this.target.sealing.key === undefined && encrypted !== undefined) {
         return done(
@@ -102,7 +107,7 @@ export class Survey {
     if (this.otherKey === undefined || this.hasReportedKey) return;
     this.hasReportedKey = true;
     this.member.log.warn(
-      'the backup is written with another key than the first in --backup-key-file; as the uploader this member begins a new timeline, and the earlier one then expires',
+      'the backup is written with another key than the first in --backup-key-file; as the uploader this member begins a new timeline, which a restore can read only with that first key',
       { timeline: this.otherKey.id },
     );
   }
@@ -152,9 +157,4 @@ export class Survey {
       done(recognition === 'same' ? { timeline, tip, segment, hasOtherWriter } : undefined);
     });
   }
-}
-
-/** Uses only names, because members need no permission to read objects. */
-function isEncrypted({ bases }: Timeline): boolean {
-  return bases.some(({ name }) => name.endsWith('.db.enc'));
 }

@@ -9,10 +9,10 @@
 
 import { MEMBER_DEFAULTS } from '../../config/member-options.js';
 import { BackupError } from '../../host/object-store.js';
-import { asProblem, readHistories } from '../../restore/archive-reader.js';
+import { asProblem, readHistories, resultOf } from '../../restore/archive-reader.js';
 import type { Range } from '../../restore/history.js';
 import type { Goal } from '../../restore/selection.js';
-import { Lineage } from '../../storage/archive/lineage.js';
+import { type Extent, Lineage } from '../../storage/archive/lineage.js';
 import type { Restored } from '../backup-cluster.js';
 import { checkState, type Life } from '../checkers/archive-checker.js';
 import type { ClusterMember } from '../client-cluster.js';
@@ -21,6 +21,7 @@ import { DATABASE_DAMAGES } from '../faults/database-damage.js';
 import type { SessionSimulationOptions } from './session-simulation.js';
 import type { SimulationResult } from '../simulation.js';
 import { violation } from '../violation.js';
+import { findLocked } from '../../server/backup/locked-timelines.js';
 
 const FAULTS = 4;
 const RETENTION_MS = 40_000;
@@ -277,6 +278,15 @@ class DisasterSimulation {
     }
   }
 
+  /** The timelines that a member has written with the wrong key. */
+  private async releaseLocked(): Promise<void> {
+    const { archive } = this.cluster;
+    const histories = await readHistories(archive);
+    const source = { store: archive.store, keyring: archive };
+    const locked = await resultOf<Extent[]>((done) => findLocked(source, histories, done));
+    for (const { timeline } of locked) await this.cluster.release(timeline.id);
+  }
+
   private tryRestore(goal: Goal, range?: Range): Promise<Restored | BackupError> {
     return this.cluster.restore(goal, range).catch(asProblem);
   }
@@ -333,6 +343,7 @@ class DisasterSimulation {
     const { cluster } = this;
     const { life } = this.production;
     for (const other of cluster.lives) if (other !== life) await this.release(other);
+    await this.releaseLocked();
     await this.write();
     await cluster.sleep(RETENTION_MS + 3 * this.intervalMs);
     const timelines = (await readHistories(cluster.archive)).map(({ timeline }) => timeline.id);

@@ -233,3 +233,8 @@ function details({ mark, revision, timeMs }: Point): string {
 function padded(index: number): string {
   return String(index).padStart(16, '0');
 }
+
+/** Uses only the name, because members need no permission to read objects. */
+export function isEncrypted({ name }: Base): boolean {
+  return name.endsWith('.db.enc');
+}

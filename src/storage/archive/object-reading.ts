@@ -7,7 +7,7 @@ import {
   type StoreDone,
   type StoredObject,
 } from '../../host/object-store.js';
-import { FRAME_BYTES, type Sealing } from './envelope.js';
+import { FRAME_BYTES, HEADER_BYTES, keyFor, type Sealing } from './envelope.js';
 import { type Keyring, ObjectDecoder } from './object-decoder.js';
 
 export interface ObjectSource {
@@ -32,6 +32,18 @@ export function checkObject(source: ObjectSource, object: StoredObject, done: St
     (_bytes, next) => next(undefined),
     (result) => done(result instanceof BackupError ? result : undefined),
   );
+}
+
+/** Reads only the header of an encrypted object, which names its key. */
+export function checkKey(
+  { store, keyring }: ObjectSource,
+  { name }: StoredObject,
+  done: StoreDone,
+): void {
+  store.read(name, 0, HEADER_BYTES, (header) => {
+    if (header instanceof BackupError) done(header);
+    else done(errorOf(() => keyFor(keyring.crypto, keyring.keys, name, header)));
+  });
 }
 
 /** The payload that `take` receives is valid only if `done` gets no error. */
