@@ -21,10 +21,10 @@ test('a member of 0.4.0, with a longer window and no cost, is ranked by its mess
     member('new', 5000, { requests: 50, costUs: 15_000 }),
   ]);
   assert.deepEqual(
-    cellsOf(traffic, 'users').map((cells) => [...cells.slice(0, 3), cells.at(-1)]),
+    cellsOf(traffic, 'users').map((cells) => [...cells.slice(0, 2), cells.at(-1)]),
     [
-      ['75%', '3.0 ms', '10', 'new'],
-      ['25%', '1.0 ms', '100', 'old'],
+      ['75%', '10', 'new'],
+      ['25%', '100', 'old'],
     ],
   );
   assert.deepEqual([traffic.total.requests, traffic.total.perSecond.requests], [2050, 110]);

@@ -77,7 +77,7 @@ const LABELS: Readonly<Record<Grouping, readonly Label[]>> = {
   keys: ['Key'],
   prefixes: ['Prefix'],
 };
-const NUMBERS = ['Share', 'Cost/s', 'Req/s', 'In/s', 'Out/s', 'Latency', 'Err/s', 'Events/s'];
+const NUMBERS = ['Share', 'Req/s', 'In/s', 'Out/s', 'Latency', 'Err/s', 'Events/s'];
 const SCOPE_MARKS: Readonly<Record<string, string>> = {
   prefix: ' (prefix)',
   range: ' (range)',
@@ -202,7 +202,6 @@ export class ClusterTraffic {
     const { perSecond, timeUs, requests } = load;
     return [
       `${load.estimated ? '~' : ''}${Math.round(100 * this.shareOf(load))}%`,
-      costText(perSecond.costUs),
       rateText(perSecond.requests),
       formats.size(Math.ceil(perSecond.receivedBytes)),
       formats.size(Math.ceil(perSecond.sentBytes)),
@@ -216,10 +215,6 @@ export class ClusterTraffic {
 export function rateText(rate: number): string {
   if (rate > 0 && rate < 0.1) return '<0.1';
   return rate.toFixed(rate > 0 && rate < 10 ? 1 : 0);
-}
-
-export function costText(costUs: number): string {
-  return `${rateText(costUs / 1000)} ms`;
 }
 
 function secondsOf({ windowMs }: TopResponse): number {

@@ -117,8 +117,8 @@ function Traffic(): VNode {
           <Card title="Load" actions={choices}>
             <TrafficTable tables={tables} limit={10} hasTrend />
             <p class="quiet">
-              Averages over the last {durationText(1000 * traffic.seconds)}. Cost estimates the
-              members' CPU time, and Share is a row's part of it. {traffic.notes().join(' ')}
+              Averages over the last {durationText(1000 * traffic.seconds)}. Share estimates a row's
+              part of the work that clients cause. {traffic.notes().join(' ')}
             </p>
           </Card>
           <Card title="Watchers">

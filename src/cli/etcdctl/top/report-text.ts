@@ -5,7 +5,6 @@ import { sizeText } from '../../../base/quantities.js';
 import {
   addressText,
   type ClusterTraffic,
-  costText,
   type Formats,
   GROUPINGS,
   type Load,
@@ -31,16 +30,7 @@ export interface Line {
 }
 
 /** A narrow terminal omits these columns, in this order, so that the keys remain visible. */
-const OPTIONAL_COLUMNS = [
-  'Err/s',
-  'Ago',
-  'Events/s',
-  'In/s',
-  'Out',
-  'Lagging',
-  'Cost/s',
-  'Latency',
-];
+const OPTIONAL_COLUMNS = ['Err/s', 'Ago', 'Events/s', 'In/s', 'Out', 'Lagging', 'Latency'];
 const SORTED_COLUMNS = {
   share: '',
   requests: '',
@@ -87,7 +77,6 @@ function headLines(traffic: ClusterTraffic): string[] {
     `${sizeText(Math.ceil(perSecond.sentBytes))} out`,
     `${rateText(perSecond.errors)} errors`,
     `${rateText(perSecond.events)} watch events`,
-    `cost ${costText(perSecond.costUs)}`,
   ];
   return [
     `Last ${Math.round(seconds)} s on ${reports.length} of ${reports.length + missing.length} members. Watchers: ${watcherCount}`,

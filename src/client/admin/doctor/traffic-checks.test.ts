@@ -22,11 +22,11 @@ for (const [name, [report, expected]] of Object.entries({
   'an even load': [reportOf({ requests: 1e4 }, { requests: 3000 }), /^ok/],
   'a hot key': [
     reportOf({ requests: 1e4 }, { requests: 9000 }),
-    /10 ms of CPU time a second on clients, about 90% of it for user web at \[::1\]:7, mostly KV.Range of \/hot\.$/,
+    /is busy with client work, about 90% of it for user web at \[::1\]:7, mostly KV.Range of \/hot\.$/,
   ],
   'large responses': [
     reportOf({ sentBytes: 2e8 }, { sentBytes: 2e8 }),
-    /20 ms of CPU time.*100% of it for user web/,
+    /is busy.*100% of it for user web/,
   ],
   'one user on many hosts': [
     reportOf({ events: 1e5 }, { events: 1 }, { users: [row({ events: 8e4 }, { user: 'web' })] }),
@@ -34,7 +34,7 @@ for (const [name, [report, expected]] of Object.entries({
   ],
   'few expensive reads': [
     reportOf({ requests: 100, costUs: 5e6 }, { requests: 11, costUs: 4e6 }),
-    /500 ms of CPU time a second on clients, about 80% of it for user web/,
+    /is busy with client work, about 80% of it for user web/,
   ],
   'many cheap reads beside more expensive clients': [
     reportOf({ requests: 1e4, costUs: 5e6 }, { requests: 9000, costUs: 9e4 }),

@@ -4,7 +4,7 @@
 import { fromLatin1, fromUtf8 } from '../../../base/bytes.js';
 import type { TopResponse, TrafficSubject } from '../../../wire/gen/etcdts.js';
 import { MEASURES } from '../../../wire/traffic-rows.js';
-import { addressText, ClusterTraffic, costText, keysText, type Load } from '../traffic.js';
+import { addressText, ClusterTraffic, keysText, type Load } from '../traffic.js';
 import { urlsOf } from './commands.js';
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
 import { labelOf, namesOf, notChecked, orPassed } from './wording.js';
@@ -49,7 +49,7 @@ function dominantClients(member: MemberFacts, report: TopResponse): Observation[
     {
       severity: 'info',
       member: member.id,
-      message: `${labelOf(member)} spends an estimated ${costText(perSecond.costUs)} of CPU time a second on clients, about ${percent}% of it for ${client}${mainFlowText(traffic, row)}.`,
+      message: `${labelOf(member)} is busy with client work, about ${percent}% of it for ${client}${mainFlowText(traffic, row)}.`,
       fix: 'If that is unexpected, see its requests:',
       commands: [`etcdctl top --endpoints ${urlsOf([member])}`],
     },
