@@ -20,6 +20,7 @@ export type ConfigFileResult =
       readonly values: ReadonlyMap<string, string>;
       /** Keys that name no option, as they were written. */
       readonly unknown: readonly string[];
+      readonly warnings: readonly string[];
     }
   | { readonly kind: 'complaint'; readonly complaint: string; readonly hint?: string }
   /** etcd prints this one by itself, outside of the log. */
@@ -80,11 +81,20 @@ export function readFile(path: string): { readonly text: string } | { readonly c
   }
 }
 
+const MORE_DOCUMENTS =
+  'ignoring everything after the first YAML document of the configuration file; remove the "---" line between the settings';
 const DEFAULT_IF_EMPTY = new Set([...URLS, 'host-whitelist']);
 
 export function readConfig(parsed: YamlResult): ConfigFileResult {
   if ('complaint' in parsed) {
     return complain(`error converting YAML to JSON: yaml: ${parsed.complaint}`);
+  }
+  const warnings = parsed.hasMoreDocuments ? [MORE_DOCUMENTS] : [];
+  for (const { key, text, asOctal, asDecimal } of parsed.octals ?? []) {
+    const message = `${key}: ${text} is ambiguous, because YAML reads it as the octal number ${asOctal}; write ${asDecimal} or ${asOctal}`;
+    // Go etcd accepts the other numbers.
+    if (key.toLowerCase() === 'auto-compaction-retention') return complain(message);
+    warnings.push(message);
   }
   const reading = new Reading();
   const { value } = parsed;
@@ -110,7 +120,7 @@ export function readConfig(parsed: YamlResult): ConfigFileResult {
     if (wrong === undefined) continue;
     return { kind: 'urls', complaint: `unexpected error setting up ${name}: ${wrong}` };
   }
-  return { kind: 'values', values, unknown };
+  return { kind: 'values', values, unknown, warnings };
 }
 
 function complain(complaint: string, hint?: string): ConfigFileResult {

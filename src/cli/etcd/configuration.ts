@@ -15,7 +15,7 @@ import { booleanHint, type FlagRefusal, parseFlags } from './flags.js';
 import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
 import { OptionReader } from '../../config/option-reader.js';
 import { optionsFromVariables, variableAdvice, withVariableAdvice } from './added-variables.js';
-import { unknownOptionAdvice } from './option-advice.js';
+import { unknownKeyAdvice } from './option-advice.js';
 import { maskArguments } from '../command/secrets.js';
 import { causeOf, withHint } from './start-hints.js';
 import type { ServerLog } from '../log/server-log.js';
@@ -142,17 +142,14 @@ async function fromFile(
       const warning = `ignoring ${ignored.join(', ')} beside the configuration file; move each setting into the file, or remove it`;
       log.warn(warning, { path });
     }
+    for (const warning of config.warnings) log.warn(warning, { path });
     for (const key of config.unknown) {
       log.warn('unknown key in the configuration file', { key });
-      const hint = unknownOptionAdvice(key, keyOf);
+      const hint = unknownKeyAdvice(key);
       if (hint !== undefined) log.warn(hint, { key });
     }
   };
   return decide(around, early, new OptionReader(values, true), { loaded });
-}
-
-function keyOf(option: string): string {
-  return OPTIONS.find(({ name }) => name === option)?.inFile || option;
 }
 
 function ignoredBesideFile(flags: ReadonlyMap<string, string>, variables: Variables): string[] {

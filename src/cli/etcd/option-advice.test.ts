@@ -172,3 +172,30 @@ test('a warning names the flags and variables that a file overrides', async () =
   );
   assert.doesNotMatch(await logOf(FILE, {}, 'name: a'), /ignoring/);
 });
+
+test('a flag without a key is not suggested as a key', async () => {
+  assert.match(
+    await logOf(FILE, {}, 'discovery-fallback: proxy'),
+    /discovery-fallback was removed/,
+  );
+  for (const { name } of OPTIONS.filter(({ inFile }) => inFile === ''))
+    assert.doesNotMatch(await logOf(FILE, {}, `${name}: a`), /did you mean/);
+  assert.match(await logOf(FILE, {}, 'raft-read-timeout: 9s'), /is a command-line flag/);
+});
+
+test('an octal retention is refused, and another octal number gets a warning', async () => {
+  const { exitCode, words } = await tell(FILE, {}, 'auto-compaction-retention: 010');
+  assert.equal(exitCode, 1);
+  assert.match(words, /010 is ambiguous.*write 10 or 8/);
+  for (const value of ['"010"', '07', '09', '0', '10'])
+    assert.doesNotMatch(await logOf(FILE, {}, `auto-compaction-retention: ${value}`), /ambiguous/);
+  assert.match(await logOf(FILE, {}, 'max-wals: 010'), /warn max-wals: 010 is ambiguous/);
+});
+
+test('a second YAML document gets a warning, unless it is empty', async () => {
+  assert.match(
+    await logOf(FILE, {}, 'name: a\n---\nname: b'),
+    /warn ignoring .* first YAML document/,
+  );
+  assert.doesNotMatch(await logOf(FILE, {}, '---\nname: a\n---\n# end\n'), /YAML document/);
+});

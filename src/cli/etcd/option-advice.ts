@@ -16,11 +16,25 @@ export function unknownOptionAdvice(
   name: string,
   spell: (option: string) => string,
 ): string | undefined {
-  const dashed = name.toLowerCase().replaceAll('_', '-');
+  const dashed = withDashes(name);
   const removed = explainRemoved(dashed);
   if (removed !== undefined) return removed;
   const nearest = nearestOption(dashed);
   return nearest && `did you mean ${spell(nearest)}?`;
+}
+
+/** A few flags have no key in the configuration file. */
+export function unknownKeyAdvice(key: string): string | undefined {
+  const nearest = nearestOption(withDashes(key));
+  const place = OPTIONS.find(({ name }) => name === nearest)?.inFile;
+  if (place !== '') return unknownOptionAdvice(key, (option) => place ?? option);
+  return nearest === 'discovery-fallback'
+    ? 'discovery-fallback was removed with the v2 proxy; delete the key'
+    : `--${nearest} has no key in the configuration file; it is a command-line flag`;
+}
+
+function withDashes(name: string): string {
+  return name.toLowerCase().replaceAll('_', '-');
 }
 
 function nearestOption(name: string): string | undefined {

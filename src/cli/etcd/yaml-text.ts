@@ -2,7 +2,15 @@
 // times stay texts; the first document counts, and of two equal keys the last. It is loaded on
 // demand, since only a server with a configuration file needs the parser.
 
-import { type Document, isCollection, parseAllDocuments, type ScalarTag, visit } from 'yaml';
+import {
+  type Document,
+  isCollection,
+  isMap,
+  isScalar,
+  parseAllDocuments,
+  type ScalarTag,
+  visit,
+} from 'yaml';
 
 /** What Go's parser does not know of YAML 1.1, or gives back as the text that it was. */
 const FOREIGN_TAGS = ['timestamp', 'binary', 'omap', 'pairs', 'set'].map(
@@ -24,18 +32,34 @@ const FLOW_TOKEN = /(?<![^\s[{,:])(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|(?<=\s)#[
 const INDENT_REPAIRS_MAX = 200;
 const TOO_DEEP = { complaint: 'the document is nested too deeply' };
 
-export type YamlResult = { readonly value: unknown } | { readonly complaint: string };
+interface YamlValue {
+  readonly value: unknown;
+  /** A later document has content, which is ignored. */
+  readonly hasMoreDocuments?: true;
+  /** The top-level numbers whose leading zero changes their value. */
+  readonly octals?: readonly Octal[];
+}
+
+interface Octal {
+  readonly key: string;
+  readonly text: string;
+  readonly asOctal: bigint;
+  readonly asDecimal: bigint;
+}
+
+export type YamlResult = YamlValue | { readonly complaint: string };
 
 export function parseYaml(written: string): YamlResult {
   let text = written.replace(/^\ufeff+/, '').replace(/\r\n?/g, '\n');
   try {
     for (let repairs = 0; ; repairs++) {
-      const document = firstDocument(text);
+      const [document, ...others] = documentsOf(text);
+      if (document === undefined) return { value: undefined };
       // Go needs no space between a closing quote and a comment.
-      const error = document?.errors.find(
+      const error = document.errors.find(
         ({ code, pos }) => code !== 'MISSING_CHAR' || !/^["'\]}]#/.test(text.slice(pos[0] - 1)),
       );
-      if (document === undefined || error === undefined) return { value: document?.toJS() };
+      if (error === undefined) return resultOf(document, others);
       if (error.code === 'RESOURCE_EXHAUSTION') return TOO_DEEP;
       const repaired = repairs < INDENT_REPAIRS_MAX ? indentNextValue(text, document) : text;
       if (repaired === text) {
@@ -51,7 +75,28 @@ export function parseYaml(written: string): YamlResult {
   }
 }
 
-function firstDocument(text: string): Document | undefined {
+function resultOf(document: Document, others: readonly Document[]): YamlValue {
+  const octals = octalsIn(document);
+  const hasContent = ({ contents }: Document): boolean =>
+    (isScalar(contents) ? contents.value : contents) !== null;
+  return {
+    value: document.toJS(),
+    ...(others.some(hasContent) && { hasMoreDocuments: true }),
+    ...(octals.length > 0 && { octals }),
+  };
+}
+
+function octalsIn({ contents }: Document): Octal[] {
+  return (isMap(contents) ? contents.items : []).flatMap(({ key, value: node }) => {
+    if (!isScalar(node) || typeof node.value !== 'bigint') return [];
+    const { source: text = '', value: asOctal } = node;
+    if (!/^\+?0[\d_]+$/.test(text)) return [];
+    const asDecimal = BigInt(text.replaceAll('_', ''));
+    return asDecimal === asOctal ? [] : { key: String(key), text, asOctal, asDecimal };
+  });
+}
+
+function documentsOf(text: string): Document[] {
   return parseAllDocuments(text, {
     version: '1.1',
     uniqueKeys: false,
@@ -61,7 +106,7 @@ function firstDocument(text: string): Document | undefined {
       ...tags.filter((tag) => typeof tag === 'string' || !REMOVED_TAGS.includes(tag.tag)),
       ...NUMBER_TAGS,
     ],
-  })[0];
+  });
 }
 
 /** Go takes a plain scalar for a number only if strconv parses it. */

@@ -17,3 +17,15 @@ test('a comparison without a target compares the value', () => {
     assert.throws(() => parseComparison(line), /malformed comparison/, line);
   }
 });
+
+test('a second condition on the line is refused, with the right form', () => {
+  const first = 'value("a") = "1 && 2"';
+  for (const joint of [' && ', '||', ' and ', ', ', '; ', ' '])
+    assert.throws(
+      () => parseComparison(`${first}${joint}mod("b") > "2"`),
+      /one comparison per line/,
+    );
+  assert.throws(() => parseComparison('a = "1" && b = "2"'), /one comparison per line/);
+  for (const rest of [';', ' # a = "1" or so', ' // and so on'])
+    assert.deepEqual(parseComparison(first + rest), parseComparison(first));
+});

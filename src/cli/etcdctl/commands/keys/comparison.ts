@@ -1,6 +1,7 @@
 // A condition of a transaction as people write it: `mod("key") > "0"`.
 //
-// Target, key in brackets, operator, value, blanks around the operator; what follows is ignored.
+// Target, key in brackets, operator, value, blanks around the operator; what follows is ignored,
+// unless it looks like another condition.
 // Key and value are quoted as in Go. The complaint says how far the line was understood.
 
 import { fromLatin1 } from '../../../../base/bytes.js';
@@ -35,6 +36,11 @@ const SHORT_TARGETS: Readonly<Record<string, string>> = {
   m: 'mod',
   val: 'value',
 };
+
+const COMMENT = /(#|\/\/).*/;
+const MORE_CONDITIONS = /[&|=<>"]|\b(and|or)\b/i;
+const CONJUNCTION = /&&|\|\||\s(and|or)\s/i;
+const ONE_PER_LINE = 'write one comparison per line; the transaction succeeds if all of them hold';
 
 const COUNTER_TARGETS = {
   version: CompareTarget.version,
@@ -77,13 +83,17 @@ export function parseComparison(line: string): Compare {
   const short = shortComparison(line);
   if (short !== undefined) return short;
   const bracket = line.indexOf('(');
+  if (bracket < 0 && CONJUNCTION.test(line))
+    throw malformed(`malformed comparison: ${line} (${ONE_PER_LINE})`);
   if (bracket < 0) throw malformed(`malformed comparison: ${line}`);
   const name = line.slice(0, bracket);
-  const { key, operator, value } = scan(line.slice(bracket + 1));
+  const { key, operator, value, rest = '' } = scan(line.slice(bracket + 1));
   if (value === undefined) {
     const seen = `${name}(${quoteLatin1(key)}) ${operator} ""`;
     throw malformed(`malformed comparison: ${line}; got ${seen}`);
   }
+  if (MORE_CONDITIONS.test(rest.replace(COMMENT, '')))
+    throw malformed(`malformed comparison: ${line} (${ONE_PER_LINE})`);
   const long = SHORT_TARGETS[name] ?? name;
   const target = Object.hasOwn(TARGETS, long) ? TARGETS[long] : undefined;
   if (target === undefined) {
@@ -103,6 +113,7 @@ interface Scanned {
   readonly operator: string;
   /** undefined: the line was not understood up to here. */
   readonly value: string | undefined;
+  readonly rest?: string | undefined;
 }
 
 function scan(text: string): Scanned {
@@ -112,7 +123,7 @@ function scan(text: string): Scanned {
   const operator = match?.[1] ?? '';
   const rest = key.rest.slice(match?.[0].length ?? 0);
   const value = match === null ? undefined : unquote(rest);
-  return { key: key.latin1, operator, value: value?.latin1 };
+  return { key: key.latin1, operator, value: value?.latin1, rest: value?.rest };
 }
 
 function quoteLatin1(text: string): string {

@@ -3,6 +3,7 @@
 // Three sections, each ended by an empty line. A line of the last two is a `get`, `put` or `del` as
 // on the command line, with all flags.
 
+import { latin1 } from '../../../../base/bytes.js';
 import type { Compare, RequestOp } from '../../../../wire/gen/etcdserverpb.js';
 import { newRequestOp } from '../../../../wire/gen/etcdserverpb.js';
 import { findCommand, flagsOf } from '../../../command/command-line.js';
@@ -37,8 +38,20 @@ export async function txn(call: Invocation): Promise<void> {
   const compare = await section(call, 'compares:', async (line) => parseComparison(line));
   const success = await section(call, 'success requests (get, put, del):', operation(call));
   const failure = await section(call, 'failure requests (get, put, del):', operation(call));
+  // Not awaited: a program may keep the input open until it has read the result.
+  if (!call.flags.boolean('interactive')) warnOfRest(call).catch(() => undefined);
   const response = await client.rpc.kv.txn({ compare, success, failure }, call.givenLimit);
   call.print('txn', { response });
+}
+
+async function warnOfRest(call: Invocation): Promise<void> {
+  for await (const chunk of call.surroundings.input.chunks()) {
+    if (latin1(chunk).trim() === '') continue;
+    call.warn(
+      'Warning: ignoring the txn input after the third blank line; each blank line ends a section: compares, success requests, failure requests',
+    );
+    return;
+  }
 }
 
 /** `txn put a 1 del b`. Operand counts are fixed, so a key or value may be named like a request. */
@@ -85,9 +98,12 @@ async function section<T extends Compare | RequestOp>(
   for (;;) {
     const line = (await call.surroundings.input.line())?.trim();
     if (line === undefined) {
+      const advice = title.startsWith('failure')
+        ? 'the last blank line is missing, which ends that section even if it is empty'
+        : 'end each of the three sections with a blank line';
       throw invalid(
         `EOF: the input ended in the ${title.replace(/ \(.*|:/, '')}, so the transaction was not sent; ` +
-          'end each of the three sections with a blank line (LF or CRLF)',
+          `${advice} (LF or CRLF)`,
       );
     }
     if (UTF_16.test(line)) throw invalid('the txn input is UTF-16; convert it to UTF-8');
