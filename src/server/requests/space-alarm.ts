@@ -21,6 +21,8 @@ import type { State } from '../state/state.js';
 import type { Proposal } from './propose.js';
 
 const DISARM_INTERVAL_US = 1_000_000;
+/** The usual procedure ends with `alarm disarm`, and scripts expect that to list the alarm. */
+const OPERATOR_WAIT_US = 10_000_000;
 
 export interface AlarmedMember {
   readonly host: Host;
@@ -43,6 +45,8 @@ export class SpaceAlarm {
   private readonly member: AlarmedMember;
   private waiting: (() => void)[] = [];
   private disarmFromUs = 0;
+  /** Since when an alarm could have ended. */
+  private endedAtUs: number | undefined;
 
   constructor(member: AlarmedMember) {
     this.member = member;
@@ -96,7 +100,9 @@ export class SpaceAlarm {
   disarm(memberIds: readonly MemberId[]): void {
     const { member } = this;
     const nowUs = member.host.clock.monotonicUs();
-    if (memberIds.length === 0 || nowUs < this.disarmFromUs) return;
+    this.endedAtUs = memberIds.length === 0 ? undefined : (this.endedAtUs ?? nowUs);
+    if (this.endedAtUs === undefined || nowUs < this.disarmFromUs) return;
+    if (this.isFreedByOperator(memberIds) && nowUs < this.endedAtUs + OPERATOR_WAIT_US) return;
     this.disarmFromUs = nowUs + DISARM_INTERVAL_US;
     for (const memberId of memberIds) {
       const request = { action: AlarmAction.deactivate, memberId, alarm: AlarmType.nospace };
@@ -109,6 +115,13 @@ export class SpaceAlarm {
         if (!isEtcdError(outcome)) member.log.info(message, { 'member-id': hex(memberId) });
       });
     }
+  }
+
+  /** Without these flags, a running member's file shrinks by an operator's defragmentation. */
+  private isFreedByOperator(memberIds: readonly MemberId[]): boolean {
+    const { options, localId } = this.member;
+    const isAutomatic = options.autoReclaim || options.autoDefragRatio > 0;
+    return !isAutomatic && this.alarmedBytes < Infinity && memberIds.includes(localId);
   }
 
   private standingOf(id: MemberId): AutomaticAlarm['member'] {

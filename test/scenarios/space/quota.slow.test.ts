@@ -291,7 +291,9 @@ test('an alarm ends after a defragmentation that frees enough', () => {
     member.compact(revision);
     member.time.advance(2000);
     member.running().housekeeping.defragmentations.run(() => undefined);
-    member.time.advance(2000);
+    member.time.advance(9000);
+    assert.ok(hasAlarm(member), 'the operator has time for "alarm disarm"');
+    member.time.advance(3000);
     if (revision === 2 && !hasAlarm(member)) fill(member, 1);
   }
   assert.ok(!hasAlarm(member));
