@@ -12,6 +12,8 @@ interface Fault {
   readonly row: string;
   readonly isAtLeader?: boolean;
   readonly seconds: number;
+  /** The grpc-timeout of each request. */
+  readonly timeout?: string;
   /** `entry` is the client's member. */
   inject?(stage: Stage, entry: MemberProcess): unknown;
   delayMs?(ends: readonly MemberProcess[], stage: Stage): number;
@@ -39,6 +41,16 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     row: 'frozen leader',
     inject: ({ leader }) => process.kill(leader.pid ?? assert.fail(), 'SIGSTOP'),
     ...{ seconds: 3, marks: { [GAP]: {}, [FAILED]: { ours: 0 } } },
+  },
+  pause: {
+    row: 'paused follower',
+    inject: async ({ follower: { pid = assert.fail() } }) => {
+      process.kill(pid, 'SIGSTOP');
+      await pause(6000);
+      process.kill(pid, 'SIGCONT');
+    },
+    // Every request has time left after the pause.
+    ...{ timeout: '14S', seconds: 2, marks: { [GAP]: {}, [FAILED]: { ours: 0 } } },
   },
   'leader-disk': { row: 'slow disk, leader', isAtLeader: true, ...DISK },
   'follower-disk': { row: 'slow disk, follower', ...DISK },
@@ -79,14 +91,18 @@ function requestFigures(outcomes: readonly Outcome[], { fromMs, endMs }: Period)
 async function measure(fault: Fault, stage: Stage): Promise<Figures[]> {
   let [fromMs, endMs] = [0, 0];
   const entry = fault.isAtLeader ? stage.leader : stage.follower;
-  const outcomes = await steadyRequests(entry.clientUrl, async () => {
-    await pause(WARM_UP_MS);
-    fromMs = performance.now();
-    stage.proxies.delayMs = (ends) => fault.delayMs?.(ends, stage) ?? 0;
-    await fault.inject?.(stage, entry);
-    await pause(fault.seconds * 1000);
-    endMs = performance.now();
-  });
+  const outcomes = await steadyRequests(
+    entry.clientUrl,
+    async () => {
+      await pause(WARM_UP_MS);
+      fromMs = performance.now();
+      stage.proxies.delayMs = (ends) => fault.delayMs?.(ends, stage) ?? 0;
+      await fault.inject?.(stage, entry);
+      await pause(fault.seconds * 1000);
+      endMs = performance.now();
+    },
+    fault.timeout,
+  );
   return [requestFigures(outcomes, { fromMs, endMs })];
 }
 

@@ -15,13 +15,14 @@ export function scenario(
   name: string,
   voters: number,
   script: (cluster: ClientCluster, client: Client) => Promise<void>,
+  limitMs = LIMIT_MS,
 ): void {
   test(name, () => {
     const cluster = new ClientCluster(1);
     return cluster.run(async () => {
       await cluster.start(voters);
       await script(cluster, await connected(cluster, cluster.newClient('client')));
-    }, LIMIT_MS);
+    }, limitMs);
   });
 }
 

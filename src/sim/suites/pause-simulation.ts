@@ -24,9 +24,11 @@ interface Load {
   readonly requiredFromMs: number;
 }
 
-const DEADLINE_MS = 100_000;
+/** A keepalive would end the connection to a paused member. */
+const PATIENT = { timeoutMs: 100_000, keepalive: { intervalMs: 0, timeoutMs: 1 } };
 /** Of the request timeout of 7 s. The rest is for an election, which can take several rounds. */
 const TOLERATED_OUTAGE_MS = 1000;
+const RETRANSMISSION_US_MAX = 200_000;
 const ROUNDS = 40;
 const LEASE_SECONDS = 600;
 
@@ -54,13 +56,14 @@ function drawPausesMs({ world }: ClientCluster): number[] {
 
 async function run(cluster: ClientCluster, options: PauseOptions): Promise<void> {
   const { pausesMs = drawPausesMs(cluster), valueBytes = 8 } = options;
+  const isMachine = options.seed % 2 === 1;
   const prng = cluster.world.streams.process;
   cluster.diskLatencyUsMax = 4000;
   await cluster.start(pausesMs.length);
   const leader = cluster.leader();
   const members = [leader, ...cluster.members.filter((member) => member !== leader)];
   const clients = members.map(({ name, endpoint }) =>
-    cluster.newClient(`client of ${name}`, { endpoints: endpoint, timeoutMs: DEADLINE_MS }),
+    cluster.newClient(`client of ${name}`, { endpoints: endpoint, ...PATIENT }),
   );
   for (const [at, { rpc }] of clients.entries())
     await rpc.lease.leaseGrant({ id: BigInt(at + 1), ttl: LEASE_SECONDS });
@@ -70,7 +73,7 @@ async function run(cluster: ClientCluster, options: PauseOptions): Promise<void>
   // The first requests are in flight when the pauses begin.
   cluster.world.after(prng.below(3000), () => {
     for (const [at, ms] of pausesMs.entries())
-      if (ms > 0) cluster.inject(members[at], 'frozen', ms);
+      if (ms > 0) pause(cluster, members[at], { ms, isMachine });
   });
   const outageMs = pausesMs.toSorted((a, b) => a - b)[pausesMs.length >> 1];
   const excusedMs = outageMs - TOLERATED_OUTAGE_MS;
@@ -84,6 +87,22 @@ async function run(cluster: ClientCluster, options: PauseOptions): Promise<void>
   );
   if (pausesMs[0] === 0 && outageMs === 0)
     demand(cluster.leader() === leader, 'a paused follower has caused an election');
+}
+
+/** A paused machine drops its peers' packets, so they arrive after the requests of its client. */
+function pause(
+  cluster: ClientCluster,
+  member: ClusterMember,
+  { ms, isMachine }: { readonly ms: number; readonly isMachine: boolean },
+): void {
+  const { network, world } = cluster;
+  cluster.inject(member, 'frozen', ms);
+  if (!isMachine) return;
+  for (const { name } of cluster.members) {
+    network.cut(name, member.name);
+    const delayUs = ms * 1000 + world.streams.process.below(RETRANSMISSION_US_MAX);
+    world.after(delayUs, () => network.mend(name, member.name));
+  }
 }
 
 function forbidBlame(cluster: ClientCluster, paused: ClusterMember): void {
