@@ -9,6 +9,7 @@ import {
   tryNow,
   type Work,
 } from '../mvcc/work.js';
+import type { Pin } from '../mvcc/pins.js';
 import type { LeaseView } from '../server/leases/lease-of-leader.js';
 import {
   encodeLeaseTimeToLiveResponse,
@@ -36,15 +37,19 @@ export function encodeLeaseKeys(
     return undefined;
   }
   // A compaction would free the names of the keys that are deleted meanwhile.
-  const pin = state.store.pin(state.store.currentRevision);
+  let pin: Pin | undefined = state.store.pin(state.store.currentRevision);
+  const release = (): void => {
+    pin?.release();
+    pin = undefined;
+  };
   const job = runAsJob(host.jobs, 'normal', list, () => {
-    pin.release();
+    release();
     done(list.chunks);
   });
   return {
     cancel: () => {
       job.cancel();
-      pin.release();
+      release();
     },
   };
 }

@@ -215,3 +215,19 @@ test('a store that comes by snapshot keeps the tokens if nothing has changed', (
     assert.equal(world.tokens.identify(token, 5)?.username, username);
   }
 });
+
+test('deleting a role builds no permissions until a key is checked', (t) => {
+  const world = new World();
+  const auth = world.enabled({ a: [[read, 'a', '']], b: [[read, 'b', '']], c: [[read, 'c', '']] });
+  auth.grantRole('b', 'of a');
+  const { mock } = t.mock.method(world.backend, 'get');
+  const rolesRead = () =>
+    mock.calls.flatMap(({ arguments: [bucket, name] }) => (bucket === 'authRoles' ? name : []));
+  auth.deleteRole('of a');
+  assert.deepEqual(auth.rolesOf('b'), ['of b']);
+  assert.deepEqual(rolesRead(), ['of a']);
+  const who = { username: 'b', authRevision: auth.revision };
+  assert.equal(auth.keyRefusal(who, 'read', 'a', ''), Errors.permissionDenied);
+  assert.equal(auth.keyRefusal(who, 'read', 'b', ''), undefined);
+  assert.deepEqual(rolesRead(), ['of a', 'of b']);
+});

@@ -34,8 +34,8 @@ export class LeaseForwarder {
   private readonly deferred = new Set<Request>();
   private readonly inFlight = new Map<readonly Request[], { cancel(): void }>();
   private connectionsMax = CONNECTIONS_MIN;
-  /** Undefined until this leader has responded. */
-  private takesBatches: boolean | undefined;
+  /** As the last response has shown. A new leader probably does the same. */
+  private takesBatches = false;
   private growsAtUs = 0;
 
   constructor(ports: ForwarderPorts, kind: ForwardedKind) {
@@ -66,14 +66,13 @@ export class LeaseForwarder {
     this.dispatch();
   }
 
-  /** Drops all requests, and what is known about the leader. */
+  /** Drops all requests. */
   reset(): void {
     for (const call of this.inFlight.values()) call.cancel();
     this.inFlight.clear();
     this.queue.clear();
     this.deferred.clear();
     this.connectionsMax = CONNECTIONS_MIN;
-    this.takesBatches = undefined;
   }
 
   private resize(nowUs: number): void {
@@ -88,7 +87,7 @@ export class LeaseForwarder {
   }
 
   private dispatch(): void {
-    const lengthMax = this.kind === 'renewal' && this.takesBatches !== false ? BATCH_LEASES_MAX : 1;
+    const lengthMax = this.takesBatches ? BATCH_LEASES_MAX : 1;
     while (this.queue.size > 0 && this.inFlight.size < this.connectionsMax) {
       const batch: Request[] = [];
       for (const request of this.queue) {
