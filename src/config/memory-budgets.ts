@@ -9,12 +9,16 @@ import {
   RAFT_LOG_BYTES_MAX,
   RAFT_LOG_READ_BYTES,
   REQUESTS_HELD_BYTES_MAX,
+  WATCHERS_BYTES_MAX,
 } from '../base/limits.js';
 
 /** By default the value cache may take an eighth of the memory, up to this size. */
 const VALUE_CACHE_DEFAULT_BYTES_MAX = 1024 * 1_048_576;
 
 const MIB = 1_048_576;
+/** More than a follower applies ahead of a WAL that hangs. */
+const INFLIGHT_BYTES_MIN = 16 * MIB;
+const INFLIGHT_BYTES_MAX = 512 * MIB;
 /** About what Node.js and the server's code and heap take under load. */
 const PROCESS_BYTES = 128 * MIB;
 /** From this limit on, the caches have their full sizes. */
@@ -35,6 +39,9 @@ export interface MemoryBudgets {
   readonly unreadResponsesBytes: number;
   /** What the largest reader may have unread in addition. Most of a large range is not in memory. */
   readonly largestReaderBytes: number;
+  readonly watchersBytes: number;
+  /** The entries that a leader has sent to one follower without an acknowledgement. */
+  readonly inflightBytes: number;
 }
 
 export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
@@ -54,6 +61,8 @@ export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
     heldRequestsBytes: part(4, REQUESTS_HELD_BYTES_MAX),
     unreadResponsesBytes: Math.min(part(2, HTTP2_OUTPUT_BYTES_MAX), spareBytes),
     largestReaderBytes: Math.max(0, part(2, HTTP2_OUTPUT_BYTES_MAX) - spareBytes),
+    watchersBytes: Math.min(part(2, WATCHERS_BYTES_MAX), spareBytes),
+    inflightBytes: Math.max(INFLIGHT_BYTES_MIN, part(8, INFLIGHT_BYTES_MAX)),
   };
 }
 

@@ -10,6 +10,8 @@ import type { Revision } from '../base/units.js';
 
 /** How the client that waits for a response wants it built. */
 export interface ResponseOptions {
+  /** Only for RangeStream: a message ends with the record that reaches this size. */
+  readonly messageBytesMax?: () => number;
   readonly space?: KeySpace | undefined;
   /** Is charged for a read as it proceeds, so also for one that is canceled. */
   readonly account?: CostAccount | undefined;

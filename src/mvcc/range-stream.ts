@@ -6,7 +6,7 @@
 // first message: nothing is held between two messages, so that a slow client does not hold up
 // compaction; one that passes the revision ends the stream with `compacted`. Only the last message
 // has header, more and count (all live keys of the range, whatever filters say). Source: etcd
-// server/etcdserver/v3_server.go, which refuses filters.
+// server/etcdserver/v3_server.go, which refuses filters and has no limit in bytes.
 
 import { assert } from '../base/assert.js';
 import { type EtcdError, isEtcdError } from '../base/errors.js';
@@ -28,13 +28,14 @@ export class MessageKeys {
     this.requestBytesMax = requestBytesMax;
   }
 
-  /** Learns from a message of `limit` keys. */
+  /** Learns from a message of `limit` keys, or of fewer if it reached its byte limit. */
   adapt(result: RangeResult): void {
     const { limit, requestBytesMax } = this;
     // Header, records, more and a count of limit + 1: etcd measures its internal answer.
     const headerBytes = 3 + sizeVarint(result.revision);
     const sizeBytes = headerBytes + result.kvsBytes + 3 + sizeVarint(limit + 1);
-    if (sizeBytes < Math.floor(requestBytesMax / 2)) this.limit = limit * 2;
+    if (result.kvsCount < limit) this.limit = result.kvsCount;
+    else if (sizeBytes < Math.floor(requestBytesMax / 2)) this.limit = limit * 2;
     else if (sizeBytes > requestBytesMax * 2) this.limit = Math.max(1, Math.floor(limit / 2));
   }
 }

@@ -318,3 +318,11 @@ test('range: values are fetched ahead as many as stay in the cache together', ()
   assert.equal(ok(w.range('k', 'l')).kvsCount, 40);
   assert.deepEqual(counts, [8, 8, 8, 8, 8], '8 MiB at a time');
 });
+
+test('a stream that is sorted by value fails if the values exceed the memory', () => {
+  const w = world();
+  for (let i = 0; i < 100; i++) w.put(`k${i}`, 'v'.repeat(10_000));
+  const request = newRangeRequest({ key: 'k', rangeEnd: 'l', sortTarget: 4 });
+  const stream = w.store.rangeStream(request, 1e6, { allows: (sizeBytes) => sizeBytes < 50_000 });
+  assert.match(w.wait((done) => stream.next(done)).message, /do not fit in the memory limit/);
+});

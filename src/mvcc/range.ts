@@ -81,6 +81,7 @@ export interface RangeView {
   readonly space?: KeySpace | undefined;
   /** Asked between slices while the response is built whole. False discards it. */
   readonly allows?: ResponseOptions['allows'] | undefined;
+  readonly messageBytesMax?: ResponseOptions['messageBytesMax'] | undefined;
 }
 
 type Phase = 'walk' | 'count' | 'values' | 'sort' | 'write' | 'measure' | 'end';
@@ -469,8 +470,13 @@ export class RangeWork implements Work {
     const isFromIndex = isSynthesised(this.request);
     const visits = isFromIndex ? 1 : VISITS_PER_VALUE;
     this.writer.fieldsLeft = end - this.next;
+    const messageBytesMax = this.view.messageBytesMax?.() ?? Number.POSITIVE_INFINITY;
     while (this.next < end && this.writer.heldBytes < this.pageBytesMax) {
       const sizeBefore = this.writer.sizeBytes;
+      if (sizeBefore >= messageBytesMax) {
+        this.phase = 'end';
+        return 'done';
+      }
       if (hasRecords) {
         const value = this.request.keysOnly ? 'omitted' : 'copied';
         writeRecord(this.source, this.values[this.next], value, this.writer);

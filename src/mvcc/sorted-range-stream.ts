@@ -7,10 +7,15 @@
 // until a compaction passes it, and that ends the stream with `compacted`.
 
 import { assert } from '../base/assert.js';
-import type { EtcdError } from '../base/errors.js';
+import { Code, type EtcdError, etcdError } from '../base/errors.js';
 import { MessageKeys, type RangeMessages, type RangeStreamMessage } from './range-stream.js';
 import type { RangeWork } from './range.js';
 import type { Pending } from './work.js';
+
+const TOO_LARGE = etcdError(
+  Code.resourceExhausted,
+  'etcdserver: the values to sort do not fit in the memory limit; read the range in key order',
+);
 
 export class SortedRangeStream implements RangeMessages {
   private readonly work: RangeWork;
@@ -34,6 +39,10 @@ export class SortedRangeStream implements RangeMessages {
     }
     this.work.openPage(this.keys.limit);
     return this.run.read(this.work, () => {
+      if (this.work.isDiscarded) {
+        this.isOver = true;
+        return done(TOO_LARGE);
+      }
       const result = this.work.result();
       this.isOver = !this.work.hasMore;
       this.keys.adapt(result);

@@ -270,11 +270,19 @@ export class Store {
   private sortedRangeStream(
     request: RangeRequest,
     requestBytesMax: number,
-    { space, account }: ResponseOptions,
+    { space, account, allows, messageBytesMax }: ResponseOptions,
   ): RangeMessages {
     const current = this.currentRevision;
     const revision = request.revision > 0 ? request.revision : current;
-    const view = { revision, headerRevision: current, tag: TAG_KVS, counts: true, space };
+    const view = {
+      revision,
+      headerRevision: current,
+      tag: TAG_KVS,
+      counts: true,
+      space,
+      allows,
+      messageBytesMax,
+    };
     const ports = {
       // Its rows are those of this store.
       refusal: () =>
@@ -438,6 +446,7 @@ export class Store {
       counts,
       space: response?.space,
       allows: response?.allows,
+      messageBytesMax: response?.messageBytesMax,
     };
     if (request.rangeEnd === '') {
       done(rangeSingle(this.source, request, view), request.key);
@@ -449,6 +458,7 @@ export class Store {
       if (work.isDiscarded) done({ ...work.result(), isDiscarded: true }, '');
       else if (work.tailBytes > 0)
         done({ ...work.result(), tail: this.openTail(work, revision, account) }, '');
+      else if (work.hasMore) done({ ...work.result(), more: true }, work.lastKey());
       else done(work.result(), counts ? '' : work.lastKey());
     };
     return this.read(work, revision, finish, account);

@@ -214,7 +214,9 @@ test('messages wait for a reader that is slow, and are dropped for one that has 
   a.lines.length = 0;
   send();
   world.time.advance(5000);
-  assert.ok(a.lines.some((line) => /failed to write 2 on stream MsgApp v2/.test(line)));
+  assert.ok(a.lines.some((line) => /established .*writer-type":"stream MsgApp v2/.test(line)));
+  a.transport.send([append(count + 1)]);
+  world.runUntil(() => numbersOf(b).at(-1) === count + 1, 10);
 });
 
 // -------------------------------------------------------------------------------------- snapshots
@@ -351,3 +353,22 @@ test('clocks that run apart are told of, whichever is ahead', () => {
   assert.match(warnings(a)[0] ?? '', /"clock-drift":"-300\dms"/);
   assert.match(warnings(b)[0] ?? '', /"clock-drift":"(2999|300\d)ms"/);
 });
+
+function proposal(index) {
+  const entries = [{ type: undefined, term: 0, index: 0, data: new Uint8Array(1_000_000) }];
+  return newMessage({ type: MessageType.prop, from: 1n, to: 2n, index, entries });
+}
+
+for (const [way, open] of [
+  ['a stream', connected],
+  ['the pipeline', pairOf],
+]) {
+  test(`the messages that wait for ${way} are bounded in bytes, and a heartbeat still passes`, () => {
+    const { world, a, b } = open();
+    for (let i = 1; i <= 20; i++) a.transport.send([proposal(i)]);
+    const taken = 20 - a.unreachable.length;
+    assert.ok(taken > 8 && taken <= 12, `${taken} MB`);
+    a.transport.send([heartbeat(99)]);
+    world.runUntil(() => b.received.length === taken + 1);
+  });
+}

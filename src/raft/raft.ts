@@ -375,6 +375,11 @@ export class Raft {
     return this.core.log.unstable.offset - 1;
   }
 
+  /** The size of the entries that this leader has appended and not yet applied; 0 on other members. */
+  get uncommittedBytes(): number {
+    return this.core.uncommittedBytes;
+  }
+
   /** undefined: compacted away, or beyond the end. */
   termAt(index: number): number | undefined {
     return this.core.log.term(index);

@@ -433,7 +433,7 @@ class KvService {
   private sendChunks(request: RangeRequest, call: ServerCall): void {
     const server = this.server;
     const { requestBytesMax } = server.options;
-    const response = { space: call.space, account: call.origin };
+    const response = this.largeReads.openStream(call);
     const source = server.state.store.rangeStream(request, requestBytesMax, response);
     const usersNow = (): number => server.state.auth.revision;
     let hasBegun = false;

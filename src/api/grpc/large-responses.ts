@@ -31,6 +31,11 @@ const IN_PROGRESS_SHARE = 1 / 8;
 /** That part is divided among the heads of this many ranges. Further ones get small heads. */
 const FULL_HEADS_MAX = 8;
 
+/** With one more record of the default maximum, a message fits gRPC's default limit of 4 MiB. */
+const STREAM_MESSAGE_BYTES_MAX = 2 * 1_048_576;
+const STREAM_MESSAGE_BYTES_MIN = 32_768;
+const STREAMS_CHECKED_MAX = 64;
+
 const ADVICE = 'read the keys with separate Range requests';
 
 type Budgets = Pick<MemberView['options'], 'unreadResponsesBytes' | 'memoryLimitBytes'>;
@@ -93,6 +98,8 @@ export class LargeReads {
   /** The reads in progress. Only this refers to their work, which has all records read so far. */
   private readonly running = new Map<ServerCall, { readonly work: Pending; sizeBytes: number }>();
   private readonly bytesMax: number;
+  /** RangeStream calls, some of which may have ended. */
+  private readonly streams = new Set<ServerCall>();
 
   constructor(server: MemberView) {
     this.server = server;
@@ -104,6 +111,33 @@ export class LargeReads {
     if (!call.acceptsTail) return undefined;
     if (call.space !== undefined || this.running.size >= FULL_HEADS_MAX) return SMALL_READ_BYTES;
     return Math.min(RANGE_HEAD_BYTES, this.bytesMax / FULL_HEADS_MAX);
+  }
+
+  /** Each stream can hold one unread message, so messages shrink as the streams become many. */
+  openStream(call: ServerCall): ResponseOptions {
+    this.countStreams();
+    this.streams.add(call);
+    return {
+      space: call.space,
+      account: call.origin,
+      allows: (totalBytes) => !exceedsMemory(this.server.options, totalBytes),
+      messageBytesMax: () => {
+        const shareBytes = this.bytesMax / this.countStreams();
+        return Math.max(STREAM_MESSAGE_BYTES_MIN, Math.min(STREAM_MESSAGE_BYTES_MAX, shareBytes));
+      },
+    };
+  }
+
+  /** Checks some of them, round-robin, and forgets those that have ended. */
+  private countStreams(): number {
+    const { streams } = this;
+    let left = Math.min(streams.size, STREAMS_CHECKED_MAX);
+    for (const call of streams) {
+      if (left-- === 0) break;
+      streams.delete(call);
+      if (!call.isOver()) streams.add(call);
+    }
+    return streams.size;
   }
 
   /** A compaction makes the member buffer every tail, so tails must fit in the budget too. */

@@ -17,7 +17,6 @@ import {
   GRPC_OVERHEAD_BYTES,
   WATCH_REQUESTS_PER_TURN,
   WATCHER_OVERHEAD_BYTES,
-  WATCHERS_BYTES_MAX,
 } from '../../base/limits.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { Revision } from '../../base/units.js';
@@ -55,11 +54,11 @@ export class WatchService {
   readonly server: WatchServer;
   readonly messages = new EventMessages();
   readonly events: Scalar;
-  /** What all watchers take together, as WATCHERS_BYTES_MAX counts. */
+  /** What all watchers take together, counted with their keys. */
   watchersBytes = 0;
   readonly turns: TurnShare;
   readonly streams = new Set<WatchStream>();
-  private readonly tenantsBudget = new SharedBudget(WATCHERS_BYTES_MAX);
+  private readonly tenantsBudget: SharedBudget;
   /** By data prefix. */
   private readonly shares = new Map<string, Share>();
   /** By connection. */
@@ -68,6 +67,7 @@ export class WatchService {
   private checkTimer: TimerHandle | undefined;
 
   constructor(server: WatchServer) {
+    this.tenantsBudget = new SharedBudget(server.options.watchersBytes);
     this.server = server;
     this.memberPace = new WatchPace(server.host.clock);
     this.events = server.metrics.store.events;
@@ -287,7 +287,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
       return DUPLICATE_ID;
     }
     const isTooMuch =
-      this.service.watchersBytes + bytes > WATCHERS_BYTES_MAX ||
+      this.service.watchersBytes + bytes > this.server.options.watchersBytes ||
       grant?.tenant?.share.fits(bytes) === false;
     return isTooMuch ? Errors.tooManyRequests.message : undefined;
   }

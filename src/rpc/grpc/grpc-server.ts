@@ -66,7 +66,7 @@ export class GrpcServer {
   readonly keepaliveWheel: DeadlineWheel;
   readonly flusher: Flusher;
   readonly outputTotal: OutputTotal;
-  readonly headersTotal: HeadersTotal = { bytes: 0, bytesMax: HTTP2_HEADERS_OF_SERVER_BYTES_MAX };
+  readonly headersTotal: HeadersTotal;
   readonly requests: RequestTotal;
   readonly answerBudget: AnswerBudget;
   /** The half of it that HTTP watches, v2 and HTTP/1 sockets may use, so that gRPC reads continue. */
@@ -94,6 +94,10 @@ export class GrpcServer {
     const bytesMax = options.outputBytesMax ?? HTTP2_OUTPUT_BYTES_MAX;
     this.outputTotal = { bytes: 0, bytesMax };
     this.requests = { bytes: 0, bytesMax: options.requestsBytesMax ?? REQUESTS_HELD_BYTES_MAX };
+    this.headersTotal = {
+      bytes: 0,
+      bytesMax: Math.min(HTTP2_HEADERS_OF_SERVER_BYTES_MAX, this.requests.bytesMax),
+    };
     this.answerBudget = new AnswerBudget({
       timers,
       bytesMax,

@@ -304,3 +304,14 @@ test('TLS: who has let us in may have been stopped; the second cut in a row says
   for (const { error } of both) assert.match(error?.message ?? '', /ECONNRESET$/);
   assert.match(judged.fail(), VERDICT);
 });
+
+test('idle connections are bounded, and a POST trusts none that a peer may have closed', () => {
+  const { world, ask } = worldOf((exchange) => exchange.respond(200, [], fromLatin1('a')));
+  for (let i = 0; i < 15; i++) ask();
+  world.time.advance(7000);
+  assert.equal(world.http.connectionsCount(), 10);
+  world.time.advance(1500);
+  const answer = ask({ method: 'POST' });
+  world.time.advance(100);
+  assert.deepEqual([answer.response?.status, world.http.connectionsCount()], [200, 1]);
+});

@@ -482,7 +482,7 @@ class Boot {
       // A follower with a slow disk acknowledges late, and still needs each entry at once.
       // A follower whose WAL hangs acknowledges nothing, and still applies what it receives.
       inflightMessagesMax: 32_768,
-      inflightBytesMax: 512 * 1_048_576,
+      inflightBytesMax: member.inflightBytes,
       checkQuorum: true,
       preVote: member.preVote,
       readsSkipLearners: member.learnersMax > FEW_LEARNERS_MAX,

@@ -181,3 +181,25 @@ test('a proposal of another member waits for a leader, from its arrival on, and 
   settle();
   assert.doesNotMatch(kinds(sent), /MsgProp/);
 });
+
+for (const [sizeBytes, count, expected] of [
+  [1000, 20, 10],
+  [1, 5000, 4096],
+]) {
+  test(`of ${count} forwarded proposals of ${sizeBytes} B, ${expected} wait for a leader`, () => {
+    const { raft } = openMember(1n, [1n, 2n, 3n]);
+    const [turns, stepped] = [[], []];
+    raft.step = (one) => stepped.push(one);
+    const driver = driverWith({
+      raft,
+      forwardedBytesMax: 10_000,
+      endOfTurn: (run) => turns.push(run),
+    });
+    const entries = [{ data: new Uint8Array(sizeBytes) }];
+    for (const round of [1, 2]) {
+      for (let i = 0; i < count; i++) driver.receive({ ...message(MessageType.prop, 1n), entries });
+      turns.shift()();
+      assert.equal(stepped.length, round * expected);
+    }
+  });
+}

@@ -75,6 +75,7 @@ interface Append {
 export class Driver {
   private readonly ports: DriverPorts;
   private turnScheduled = false;
+  private awaitsWal = false;
   private stopped = false;
   /** Entries handed to the apply loop so far; for the assertion of their order. */
   private handedToApply: Index = 0;
@@ -134,16 +135,23 @@ export class Driver {
     this.ports.flushRequests();
     this.flushPassedOn();
     for (let outputs = 0; !this.storesChange && this.hasOutput(); outputs++) {
-      if (wal.isBacklogged()) {
-        wal.onRoom(() => this.scheduleTurn());
-        return;
-      }
+      if (wal.isBacklogged()) break;
       if (outputs === RAFT_OUTPUTS_PER_TURN_MAX) {
         this.scheduleTurn();
         return;
       }
       this.handOut(raft.ready());
     }
+    if (wal.isBacklogged()) this.awaitWal();
+  }
+
+  private awaitWal(): void {
+    if (this.awaitsWal) return;
+    this.awaitsWal = true;
+    this.ports.wal.onRoom(() => {
+      this.awaitsWal = false;
+      this.scheduleTurn();
+    });
   }
 
   private hasOutput(): boolean {

@@ -239,6 +239,9 @@ export class ReplicatedLog {
 
   /** Raft drops proposals during a leadership transfer, and those sent to a removed leader. */
   takesProposals(): boolean {
+    // While disks hang, Raft would keep them without a limit, also after their callers have given up.
+    if (this.ports.booted.wal.isBacklogged()) return false;
+    if (this.raft.uncommittedBytes >= this.ports.options.heldRequestsBytes) return false;
     return this.raft.isVoter(this.raft.lead) && this.raft.leadTransferee === NO_MEMBER;
   }
 
