@@ -98,11 +98,15 @@ function parseTimeToLive(body: Uint8Array): LeaseView | undefined {
   return { ttlSeconds: grantedTtl, keysCount, keys: () => keysIn(fields), secondsLeft: () => ttl };
 }
 
-function* keysIn(fields: Uint8Array): Iterable<string> {
+function keysIn(fields: Uint8Array): Iterable<string> {
   const reader = new Reader(fields);
-  while (reader.at < reader.end) {
-    const tag = reader.tag();
-    if (tag === TAG_KEYS) yield reader.key();
-    else reader.skip(tag);
-  }
+  const next = (): IteratorResult<string> => {
+    while (reader.at < reader.end) {
+      const tag = reader.tag();
+      if (tag === TAG_KEYS) return { done: false, value: reader.key() };
+      reader.skip(tag);
+    }
+    return { done: true, value: undefined };
+  };
+  return { [Symbol.iterator]: () => ({ next }) };
 }

@@ -96,11 +96,12 @@ function pause(
   { ms, isMachine }: { readonly ms: number; readonly isMachine: boolean },
 ): void {
   const { network, world } = cluster;
+  const prng = world.streams.process;
   cluster.inject(member, 'frozen', ms);
   if (!isMachine) return;
   for (const { name } of cluster.members) {
     network.cut(name, member.name);
-    const delayUs = ms * 1000 + world.streams.process.below(RETRANSMISSION_US_MAX);
+    const delayUs = ms * 1000 + prng.below(RETRANSMISSION_US_MAX);
     world.after(delayUs, () => network.mend(name, member.name));
   }
 }
