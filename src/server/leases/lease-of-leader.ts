@@ -35,8 +35,8 @@ export const TAG_TIME_TO_LIVE = 0x0a;
 /** LeaseTimeToLiveResponse.keys. */
 const TAG_KEYS = 0x2a;
 const CONTENT_TYPE = ['Content-Type', 'application/protobuf'] as const;
-/** After this time without a response, a reused connection counts as dead. Many keys take longer. */
-const STALE_CONNECTION_MS = { renewal: 2000, ttl: 2000, keys: 4000 };
+/** After this time without a response, a reused connection counts as dead. */
+const STALE_CONNECTION_MS = 2000;
 
 /** Only a renewal may have several IDs. */
 export function questionFor(
@@ -44,7 +44,9 @@ export function questionFor(
   ids: readonly LeaseId[],
 ): Omit<PeerQuestion, 'url' | 'timeoutMs'> {
   const [id] = ids;
-  const common = { method: 'POST', staleAfterMs: STALE_CONNECTION_MS[kind] } as const;
+  // A long list of keys takes seconds, and a repeated request would start it again.
+  const staleness = kind === 'keys' ? {} : { staleAfterMs: STALE_CONNECTION_MS };
+  const common = { method: 'POST', ...staleness } as const;
   if (kind === 'renewal') {
     const headers = [CONTENT_TYPE, [BATCH_IDS_HEADER, encodeIds(ids)]] as const;
     return { ...common, path: '/leases', headers, body: encodeLeaseKeepAliveRequest({ id }) };
