@@ -26,6 +26,7 @@ findPythonPackages('etcd3-python');
 findPythonPackages('etcd3gw');
 if (isEcosystem) {
   findTestProgram('e2e');
+  findTestProgram('common');
   findPythonPackages('scramp');
   findPythonPackages('patroni');
   findPythonPackages('patroni-4.1.0');

@@ -50,8 +50,9 @@ test("etcd's own tests pass", { skip: skipWithout(oracles) }, async (t) => {
     'etcd-last-release': oracles?.etcd ?? '',
   });
   t.after(() => bed.close());
-  bed.build(['e2e']);
+  bed.build(['e2e', 'common']);
   const tests = CHOSEN.map((name): EtcdTest => ({ package: 'e2e', name }));
+  tests.push({ package: 'common', name: 'TestAlarm' });
   const report = (): void => undefined;
   const outcomes = await runTests(bed, tests, { atOnce: 2, report });
   // They have only seconds for what they do: what fails beside others has to pass alone.
@@ -60,5 +61,5 @@ test("etcd's own tests pass", { skip: skipWithout(oracles) }, async (t) => {
   const last = [...outcomes.filter(({ verdict }) => verdict !== 'failed'), ...alone];
   const others = last.filter(({ verdict }) => verdict !== 'passed');
   assert.deepEqual(others, [], `what they have said lies in ${bed.logs}`);
-  console.log(`etcd's own tests: ran ${outcomes.length} of ${CHOSEN.length}`);
+  console.log(`etcd's own tests: ran ${outcomes.length} of ${tests.length}`);
 });
