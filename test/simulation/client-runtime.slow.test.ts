@@ -99,6 +99,50 @@ scenario('a semaphore serves in order when waiters give up', 1, async (cluster, 
   assert.deepEqual(served, [1, 3]);
 });
 
+scenario('waiters take the free permits of a semaphore together', 1, async (cluster, client) => {
+  const semaphore = client.semaphore('s', 30);
+  const session = await client.openSession();
+  await times(30, () => semaphore.acquire({ session }));
+  const waiters = times(30, () => semaphore.acquire());
+  await cluster.sleep(1000);
+  const startMs = cluster.nowMs;
+  for (let count = 0; count < 10; count++) await client.kv.get('k');
+  const tenReadsMs = cluster.nowMs - startMs;
+  await session.close();
+  const freedMs = cluster.nowMs;
+  await waiters;
+  assert.ok(cluster.nowMs - freedMs < tenReadsMs, `took ${cluster.nowMs - freedMs} ms`);
+});
+
+scenario('stm retries wait only for writers of the same key', 1, async (cluster, client) => {
+  const mostConcurrentRetries = async ({ written, changed }) => {
+    let running = 0;
+    let most = 0;
+    await times(5, (index) => {
+      let runs = 0;
+      return client.stm(async (stm) => {
+        await stm.get('rate');
+        for (const key of written(index)) stm.put(key, 'own');
+        if (runs++ === 0) return client.kv.put(changed(index), 'other');
+        most = Math.max(most, ++running);
+        await cluster.sleep(500);
+        running--;
+      });
+    });
+    return most;
+  };
+  const own = (index) => `own/${index}`;
+  for (const [written, changed, expected] of [
+    [(index) => [own(index)], () => 'rate', 5],
+    [(index) => [own(index), `log/${index}`], () => 'rate', 5],
+    [(index) => [own(index), `log/${index}`], own, 5],
+    [(index) => [own(index), 'rate'], () => 'rate', 1],
+    [(index) => [own(index), 'unread'], () => 'unread', 1],
+  ]) {
+    assert.equal(await mostConcurrentRetries({ written, changed }), expected, `${written}`);
+  }
+});
+
 scenario('an stm retry that hangs does not stop the others', 1, async (_cluster, client) => {
   const conflictOnce = (retry) => {
     let runs = 0;

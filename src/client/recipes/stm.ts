@@ -105,6 +105,12 @@ interface Write {
   readonly kv: KeyValue | undefined;
 }
 
+/** A write whose commit fails if its key has changed after the revision `seenAt`. */
+interface GuardedWrite {
+  readonly key: Key;
+  readonly seenAt: number;
+}
+
 export async function runStm<Result>(
   { caller, kv, space }: { readonly caller: Caller; readonly kv: Kv; readonly space: KeySpace },
   work: (stm: Stm) => Result | Promise<Result>,
@@ -114,6 +120,7 @@ export async function runStm<Result>(
   const options = checkOptions(given, STM_CHECKS);
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
   let reads: readonly Read[] = [];
+  let writes: readonly GuardedWrite[] = [];
   const runOnce = async (): Promise<StmResult<Result> | undefined> => {
     options.signal?.throwIfAborted();
     const run = new Run(kv, space, options, await fetch(kv, space, reads, options));
@@ -121,19 +128,14 @@ export async function runStm<Result>(
     const committed = await run.commit();
     if ('revision' in committed) return { result, revision: committed.revision };
     reads = committed.conflict;
+    writes = await run.guardedWrites();
     return undefined;
   };
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
     try {
+      const key = attempt === 1 ? undefined : await contendedKey(kv, space, writes, options);
       const outcome =
-        attempt === 1
-          ? await runOnce()
-          : await retryInOrder(
-              caller,
-              await contendedKey(kv, space, reads, options),
-              options,
-              runOnce,
-            );
+        key === undefined ? await runOnce() : await retryInOrder(caller, key, options, runOnce);
       if (outcome !== undefined) return outcome;
     } catch (error) {
       // The revision that this run reads at was compacted meanwhile: a newer one will do.
@@ -161,20 +163,20 @@ function retryInOrder<Outcome>(
   });
 }
 
-/** A key that has changed since it was read; empty if the conflict was about a write. */
+/** A written key that has changed. Runs that only read a changed key do not conflict with each other. */
 async function contendedKey(
   kv: Kv,
   space: KeySpace,
-  reads: readonly Read[],
+  writes: readonly GuardedWrite[],
   options: StmOptions,
-): Promise<string> {
-  if (reads.length === 1) return space.key(reads[0].key);
-  const current = await fetch(kv, space, reads, options);
-  for (const { key, found } of reads) {
+): Promise<string | undefined> {
+  if (writes.length === 1) return space.key(writes[0].key);
+  const current = await fetch(kv, space, writes, options);
+  for (const { key, seenAt } of writes) {
     const bytes = space.key(key);
-    if ((await found)?.modRevision !== current?.found.get(bytes)?.modRevision) return bytes;
+    if ((current?.found.get(bytes)?.modRevision ?? 0) > seenAt) return bytes;
   }
-  return '';
+  return undefined;
 }
 
 class Run implements Stm {
@@ -252,6 +254,17 @@ class Run implements Stm {
     return committed.succeeded ? { revision: committed.revision } : { conflict: reads };
   }
 
+  async guardedWrites(): Promise<GuardedWrite[]> {
+    const revision = (await this.snapshot)?.revision ?? 0;
+    const guarded: GuardedWrite[] = [];
+    for (const [bytes, { key }] of this.writes) {
+      const read = this.reads.get(bytes);
+      if (read !== undefined) guarded.push({ key, seenAt: (await read.found)?.modRevision ?? 0 });
+      else if (this.isolation.comparesWrites) guarded.push({ key, seenAt: revision });
+    }
+    return guarded;
+  }
+
   /** Nobody wrote after the snapshot what this run writes without having read it. */
   private writeConditions(revision: number): Condition[] {
     if (!this.isolation.comparesWrites || revision === 0) return [];
@@ -279,11 +292,11 @@ class Run implements Stm {
   }
 }
 
-/** The newest values of what the last run read, in one request. */
+/** The newest values of keys that the last run used, in one request. */
 async function fetch(
   kv: Kv,
   space: KeySpace,
-  reads: readonly Read[],
+  reads: readonly Pick<Read, 'key'>[],
   { timeoutMs, signal, requireLeader }: StmOptions,
 ): Promise<Known | undefined> {
   if (reads.length === 0) return undefined;

@@ -335,6 +335,7 @@ export class PlaceInLine {
     this.read(this.tailRequest(maxCreateRevision), ({ kvs, header }) => {
       const ahead = this.keysAhead(kvs);
       if (ahead.length < capacity) {
+        this.localPlace?.wakeNext(capacity - ahead.length - 1);
         // Other keys of the own key's revision may have filled the limit.
         if (kvs.length > ahead.length + 1) this.wait(this.revision - 1);
         else if (kvs.length > ahead.length && kvs[0].key === this.key) this.onHead(kvs[0], header);

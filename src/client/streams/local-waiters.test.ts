@@ -30,3 +30,12 @@ test('a waiter is woken once, when it has become the oldest', () => {
   last.leave();
   assert.equal(join(6).isParked, false);
 });
+
+test('a waiter wakes only as many successors as there are free permits', () => {
+  const port = {};
+  const woken = [];
+  const places = [0, 1, 2, 3, 4].map((revision) => joinLocalWaiters(port, 's', revision));
+  for (const [index, place] of places.entries()) place.park(() => woken.push(index));
+  places[1].wakeNext(2);
+  assert.deepEqual(woken, [2, 3]);
+});

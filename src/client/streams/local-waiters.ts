@@ -6,13 +6,15 @@ import type { CallPort } from '../calls/call-port.js';
 interface LocalWaiter {
   /** The create revision of its key. */
   readonly revision: number;
-  /** Called when it has become the oldest. */
+  /** Called when it has become the oldest, or a permit may be free for it. */
   wake: (() => void) | undefined;
 }
 
 export interface LocalPlace {
-  /** Returns false if this is the oldest waiter. Otherwise `wake` is called once it is. */
+  /** Returns false if this is the oldest waiter. Otherwise `wake` is called once, at the latest when it is. */
   park(wake: () => void): boolean;
+  /** Wakes the next `count` waiters, so that free permits do not cost one round trip each. */
+  wakeNext(count: number): void;
   leave(): void;
 }
 
@@ -29,6 +31,10 @@ export function joinLocalWaiters(port: CallPort, name: string, revision: number)
       if (queue[0] === own) return false;
       own.wake = wake;
       return true;
+    },
+    wakeNext(count) {
+      const next = queue.indexOf(own) + 1;
+      for (const waiter of queue.slice(next, next + count)) wakeOnce(waiter);
     },
     leave() {
       queue.splice(queue.indexOf(own), 1);
