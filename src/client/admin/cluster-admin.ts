@@ -119,7 +119,7 @@ export class Snapshots {
     for await (const { blob } of this.rpc.snapshot({}, options)) {
       hash.update(last);
       if (last.length > 0) yield last;
-      last = blob as Bytes;
+      last = blob;
     }
     if (!bytesEqual(hash.digest(), last)) {
       throw clientError(Code.dataLoss, 'dataLoss', 'the snapshot does not match its checksum');

@@ -44,7 +44,7 @@ export class KeyValue extends Printable {
   }
 
   get keyBytes(): Bytes {
-    return fromLatin1(this.byteKey) as Bytes;
+    return fromLatin1(this.byteKey);
   }
 
   /** The value as text. */

@@ -4,7 +4,11 @@
 import { asBytes, isRecord } from './arguments.js';
 
 /** A `Uint8Array` with an `ArrayBuffer` of its own, which you may change or transfer. */
-export type Bytes = ReturnType<Uint8Array['slice']>;
+export interface Bytes extends Uint8Array {
+  // biome-ignore lint/suspicious/noExplicitAny: Web APIs require an ArrayBuffer, but a variable of this type must accept every Uint8Array.
+  readonly buffer: any;
+  subarray(begin?: number, end?: number): Bytes;
+}
 
 /** An option of etcdctl's clients, which only read their raw responses, and need no copy of them. */
 export const SHARES_BYTES = Symbol('sharesBytes');

@@ -16,7 +16,7 @@ import { Cache, type CacheEvent } from './cache.js';
 export type Unchecked = ReturnType<typeof JSON.parse>;
 
 /** The options of `client.cache()` for validated values. */
-export interface ParseOptions<Parsed> extends RequestOptions {
+export interface ParseOptions<Parsed = unknown> extends RequestOptions {
   /** Returns the typed value, or throws. It must be synchronous. `key` is a string. */
   readonly parse: (value: Unchecked, key: Unchecked) => Parsed;
   /** What `parse` receives: the result of `JSON.parse` (the default), a string or a `Uint8Array`. */

@@ -78,7 +78,7 @@ export class Lock extends Printable {
 
   /** The key in a form that `kv` accepts, also if it is not ASCII. */
   get keyBytes(): Bytes {
-    return fromLatin1(this.key) as Bytes;
+    return fromLatin1(this.key);
   }
 
   toJSON(): object {

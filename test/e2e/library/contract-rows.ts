@@ -436,6 +436,7 @@ export const GRPC_HANDLES = {
 export const SYNCHRONOUS = {
   Client:
     'barrier close doubleBarrier election logout priorityQueue queue readWriteLock ref semaphore service setEndpoints toJSON topic unref within',
+  Bytes: 'subarray',
   Cache: 'close get has list toJSON',
   ParsedCache: 'close get has list toJSON',
   DeletedKey: 'json toJSON toString',
