@@ -12,13 +12,13 @@ export type { RequestOptions } from './calls/calls.js';
 export type { CoreScope } from './core-scope.js';
 export type { Account, AccountProvider } from './transport/account.js';
 export type { Bytes } from './calls/ownership.js';
+export type { Unchecked } from './calls/unchecked.js';
 export type {
   InvalidValue,
   ParsedCache,
   ParsedEntry,
   ParsedEvent,
   ParseOptions,
-  Unchecked,
 } from './keyspace/parsed-cache.js';
 export {
   type ClientReason,

@@ -180,3 +180,8 @@ scenario('a discovery parses each entry once', 1, async (_cluster, client) => {
   await discovery.sync();
   assert.equal(discovery.endpoints[1], before);
 });
+
+scenario('a watch with a timeoutMs of 0 has no limit', 1, async (_cluster, client) => {
+  const { revision } = await client.kv.put('k', 'v');
+  assert.equal(await client.watch('k', { timeoutMs: 0 }).begun, revision + 1);
+});

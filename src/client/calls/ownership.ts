@@ -2,11 +2,12 @@
 // share, and an argument may be changed or transferred as soon as its call has returned.
 
 import { asBytes, isRecord } from './arguments.js';
+import type { Unchecked } from './unchecked.js';
 
 /** A `Uint8Array` with an `ArrayBuffer` of its own, which you may change or transfer. */
 export interface Bytes extends Uint8Array {
-  // biome-ignore lint/suspicious/noExplicitAny: Web APIs require an ArrayBuffer, but a variable of this type must accept every Uint8Array.
-  readonly buffer: any;
+  // Web APIs require an ArrayBuffer, but a variable of this type must accept every Uint8Array.
+  readonly buffer: Unchecked;
   subarray(begin?: number, end?: number): Bytes;
 }
 

@@ -10,10 +10,8 @@ import type { Key } from '../calls/keys.js';
 import { Listeners } from '../calls/listeners.js';
 import { Printable } from '../calls/printable.js';
 import { onAbort } from '../calls/signals.js';
+import type { Unchecked } from '../calls/unchecked.js';
 import { Cache, type CacheEvent } from './cache.js';
-
-/** An argument of `parse`, typed like the result of `JSON.parse`, so that the function of any schema library fits. */
-export type Unchecked = ReturnType<typeof JSON.parse>;
 
 /** The options of `client.cache()` for validated values. */
 export interface ParseOptions<Parsed = unknown> extends RequestOptions {

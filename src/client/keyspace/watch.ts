@@ -22,7 +22,7 @@ import { withOwnBytes } from '../calls/ownership.js';
 import { inCurrentContext } from '../../host/async-context.js';
 
 export interface WatchOptions extends RequestOptions {
-  /** Limits the wait until the server has created the watch. There is no limit by default. */
+  /** Limits the wait until the server has created the watch. There is no limit by default, or with 0. */
   readonly timeoutMs?: number | undefined;
   /** The first revision that is told; changes from now on if not given. */
   readonly fromRevision?: number | undefined;
@@ -79,7 +79,7 @@ export class ResponseWatch implements AsyncIterable<WatchResponse> {
       this.refuse(connection.errorOf(TIMED_OUT));
     };
     const timer =
-      timeoutMs === Number.POSITIVE_INFINITY
+      timeoutMs <= 0 || timeoutMs === Number.POSITIVE_INFINITY
         ? undefined
         : connection.host.timers.after(timeoutMs, expire);
     const release = connection.host.hold?.();
