@@ -29,3 +29,16 @@ test('a second condition on the line is refused, with the right form', () => {
   for (const rest of [';', ' # a = "1" or so', ' // and so on'])
     assert.deepEqual(parseComparison(first + rest), parseComparison(first));
 });
+
+test('a line may end with "and", which is how lines combine, but not with "or"', () => {
+  const first = 'value("a") = "1"';
+  for (const rest of [' &&', ' AND', ' && # the owner'])
+    assert.deepEqual(parseComparison(first + rest), parseComparison(first));
+  for (const rest of [' ||', ' or', ' && mod("b") > "2" &&'])
+    assert.throws(() => parseComparison(first + rest), /one comparison per line/);
+});
+
+test('an unescaped quote in the value is named as the cause', () => {
+  for (const value of ['{"x":1}', 'say "hello"', '"1"'])
+    assert.throws(() => parseComparison(`value("a") = "${value}"`), /quote inside the value/);
+});

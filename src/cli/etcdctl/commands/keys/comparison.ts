@@ -39,6 +39,10 @@ const SHORT_TARGETS: Readonly<Record<string, string>> = {
 
 const COMMENT = /(#|\/\/).*/;
 const MORE_CONDITIONS = /[&|=<>"]|\b(and|or)\b/i;
+const TRAILING_AND = /(&&|\band)\s*$/i;
+/** Text that touches the closing quote, and leads to another quote. */
+const REST_OF_VALUE = /^[^\s&|,;]*"/;
+const ESCAPE_QUOTES = 'write a quote inside the value as \\"';
 const CONJUNCTION = /&&|\|\||\s(and|or)\s/i;
 const ONE_PER_LINE = 'write one comparison per line; the transaction succeeds if all of them hold';
 
@@ -92,8 +96,11 @@ export function parseComparison(line: string): Compare {
     const seen = `${name}(${quoteLatin1(key)}) ${operator} ""`;
     throw malformed(`malformed comparison: ${line}; got ${seen}`);
   }
-  if (MORE_CONDITIONS.test(rest.replace(COMMENT, '')))
-    throw malformed(`malformed comparison: ${line} (${ONE_PER_LINE})`);
+  const ignored = rest.replace(COMMENT, '').replace(TRAILING_AND, '');
+  if (MORE_CONDITIONS.test(ignored)) {
+    const advice = REST_OF_VALUE.test(ignored) ? ESCAPE_QUOTES : ONE_PER_LINE;
+    throw malformed(`malformed comparison: ${line} (${advice})`);
+  }
   const long = SHORT_TARGETS[name] ?? name;
   const target = Object.hasOwn(TARGETS, long) ? TARGETS[long] : undefined;
   if (target === undefined) {
