@@ -76,8 +76,8 @@ export class LeaseForwarder {
   }
 
   private resize(nowUs: number): void {
-    // A list of keys can be large, so more connections would only take more memory.
-    if (this.takesBatches || this.kind === 'keys') this.connectionsMax = CONNECTIONS_MIN;
+    // For long lists of keys, more connections would only take more memory.
+    if (this.takesBatches || this.kind === 'manyKeys') this.connectionsMax = CONNECTIONS_MIN;
     else if (this.queue.size === 0)
       this.connectionsMax = Math.max(CONNECTIONS_MIN, this.connectionsMax - 1);
     else if (nowUs >= this.growsAtUs) {

@@ -25,7 +25,7 @@ export interface LeaseView {
   secondsLeft(nowUs: number): number;
 }
 
-export type ForwardedKind = 'renewal' | 'ttl' | 'keys';
+export type ForwardedKind = 'renewal' | 'ttl' | 'fewKeys' | 'manyKeys';
 
 /** 'unknown': there is no such lease. Undefined: the leader has not decided. */
 type Result = LeaseView | 'unknown' | undefined;
@@ -45,13 +45,13 @@ export function questionFor(
 ): Omit<PeerQuestion, 'url' | 'timeoutMs'> {
   const [id] = ids;
   // A long list of keys takes seconds, and a repeated request would start it again.
-  const staleness = kind === 'keys' ? {} : { staleAfterMs: STALE_CONNECTION_MS };
+  const staleness = kind === 'manyKeys' ? {} : { staleAfterMs: STALE_CONNECTION_MS };
   const common = { method: 'POST', ...staleness } as const;
   if (kind === 'renewal') {
     const headers = [CONTENT_TYPE, [BATCH_IDS_HEADER, encodeIds(ids)]] as const;
     return { ...common, path: '/leases', headers, body: encodeLeaseKeepAliveRequest({ id }) };
   }
-  const leaseTimeToLiveRequest = newLeaseTimeToLiveRequest({ id, keys: kind === 'keys' });
+  const leaseTimeToLiveRequest = newLeaseTimeToLiveRequest({ id, keys: kind !== 'ttl' });
   const body = encodeLeaseInternalRequest(newLeaseInternalRequest({ leaseTimeToLiveRequest }));
   return { ...common, path: '/leases/internal', headers: [CONTENT_TYPE], body };
 }

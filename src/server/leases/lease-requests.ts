@@ -30,6 +30,9 @@ const NOT_PRIMARY = etcdError(Code.unknown, 'not a primary lessor');
 /** The response to a batched renewal, which must not hold up the others until the revocation. */
 export const EXPIRING = etcdError(Code.unavailable, 'the lease is about to be revoked');
 
+/** Shorter lists may use many connections: some clients request the keys with every TTL. */
+const MANY_KEYS_MIN = 128;
+
 /** undefined: there is no such lease. */
 export type LeaseAnswer = (answer: LeaseView | undefined | EtcdError) => void;
 
@@ -122,7 +125,8 @@ export class LeaseRequests {
     this.forwarders = {
       renewal: new LeaseForwarder(ports, 'renewal'),
       ttl: new LeaseForwarder(ports, 'ttl'),
-      keys: new LeaseForwarder(ports, 'keys'),
+      fewKeys: new LeaseForwarder(ports, 'fewKeys'),
+      manyKeys: new LeaseForwarder(ports, 'manyKeys'),
     };
   }
 
@@ -222,11 +226,19 @@ export class LeaseRequests {
       return;
     }
     if (question.isOver) return;
-    const { id, latestUs, isRenewal, wantsKeys } = question;
+    const { id, latestUs } = question;
     this.wait(question, this.forPrimary, latestUs);
     if (!this.ports.otherLeads()) return;
-    const kind = isRenewal ? 'renewal' : wantsKeys ? 'keys' : 'ttl';
+    const kind = this.kindOf(question);
     question.atLeader = this.forwarders[kind].forward(id, (lease) => question.finish(lease));
+  }
+
+  /** This member's copy of the lease predicts the size of the leader's response. */
+  private kindOf({ id, isRenewal, wantsKeys }: Question): ForwardedKind {
+    if (isRenewal) return 'renewal';
+    if (!wantsKeys) return 'ttl';
+    const keysCount = this.ports.lessor().find(id)?.keysCount ?? 0;
+    return keysCount < MANY_KEYS_MIN ? 'fewKeys' : 'manyKeys';
   }
 
   private afterApply(question: Question): void {

@@ -115,3 +115,27 @@ test('the leader lists the keys of a lease in slices, as of one revision', (t) =
       `${Math.max(...perEvent.values())} keys at once`,
     );
   }));
+
+for (const [keysCount, requestsCount, dialsMax] of [
+  [1, 500, 256],
+  // Four at a time, from a pool that other peer requests share.
+  [128, 50, 6],
+]) {
+  test(`${requestsCount} lists of ${keysCount} keys succeed at a round trip of 100 ms`, (t) =>
+    throughFollower(async (cluster, client) => {
+      const lease = await client.grantLease(600);
+      const names = Array.from({ length: keysCount }, (_, i) => `k${1000 + i}`);
+      await client.kv.txn({ then: names.map((key) => put(key, '', { lease })) });
+      for (const member of cluster.members) shapeLinks(cluster, member, { delayUs: 50_000 });
+      const { mock } = t.mock.method(Http1Exchange.prototype, 'readBody');
+      const startMs = cluster.nowMs;
+      await times(requestsCount, async () => {
+        const { keys } = await client.rpc.lease.leaseTimeToLive({ id: lease.id, keys: true });
+        assert.deepEqual(keys, names);
+      });
+      assert.ok(cluster.nowMs - startMs < 4000, `${cluster.nowMs - startMs} ms`);
+      const lists = mock.calls.filter((call) => call.this.path === '/leases/internal');
+      const dials = new Set(lists.map((call) => call.this.peer.address.port)).size;
+      assert.ok(dials <= dialsMax, `${dials} connections`);
+    }));
+}
