@@ -61,7 +61,7 @@ export function memoryBudgets(memoryLimitBytes: number): MemoryBudgets {
     heldRequestsBytes: part(4, REQUESTS_HELD_BYTES_MAX),
     unreadResponsesBytes: Math.min(part(2, HTTP2_OUTPUT_BYTES_MAX), spareBytes),
     largestReaderBytes: Math.max(0, part(2, HTTP2_OUTPUT_BYTES_MAX) - spareBytes),
-    watchersBytes: Math.min(part(2, WATCHERS_BYTES_MAX), spareBytes),
+    watchersBytes: part(2, WATCHERS_BYTES_MAX),
     inflightBytes: Math.max(INFLIGHT_BYTES_MIN, part(8, INFLIGHT_BYTES_MAX)),
   };
 }

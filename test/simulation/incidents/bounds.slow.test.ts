@@ -123,8 +123,8 @@ test('a leader holds a bounded part of its log for a follower that does not read
     await cluster.until(() => follower.view.currentRevision() === 32);
   }));
 
-test('watchers get a share of the memory limit', () =>
-  withCluster(1, memoryBudgets(8 * MIB), async (_, { watch }) => {
+test('watchers get half of the memory limit', () =>
+  withCluster(1, memoryBudgets(4 * MIB), async (_, { watch }) => {
     const reasons = [];
     for (let i = 0; i < 3; i++) {
       const stream = watch.watch({ createRequest: { key: 'k'.repeat(400_000) } });

@@ -22,7 +22,7 @@ test('the budgets at 256 MiB are the documented ones', () => {
   const budgets = [heldRequestsBytes, server.headersTotal.bytesMax, watchersBytes, inflightBytes];
   assert.deepEqual(
     budgets.map((bytes) => bytes / MIB),
-    [64, 64, 64, 32],
+    [64, 64, 128, 32],
   );
 });
 
