@@ -33,14 +33,16 @@ export class Lanes {
    * @param {import('./tier-suites.mjs').Suite[]} suites
    */
   async run(tier, suites) {
+    const setup = suites.filter(({ isSetup }) => isSetup);
     const realTime = suites.filter(({ isRealTime }) => isRealTime);
-    const computing = suites.filter(({ isRealTime }) => !isRealTime);
+    const computing = suites.filter(({ isSetup, isRealTime }) => !isSetup && !isRealTime);
     const lane = (queue, length) => Array.from({ length }, () => this.#drain(tier, queue));
+    await this.#drain(tier, setup);
     await Promise.all([
       ...lane(realTime, REAL_TIME_SUITES_MAX),
       ...lane(computing, COMPUTING_SUITES_MAX),
     ]);
-    this.#omittedSuites += realTime.length + computing.length;
+    this.#omittedSuites += setup.length + realTime.length + computing.length;
   }
 
   /**
@@ -64,14 +66,14 @@ export class Lanes {
   async #drain(tier, queue) {
     const mayContinue = process.env.TEST_CONTINUE === 'true';
     while (queue.length > 0 && (this.#failedSuites.length === 0 || mayContinue)) {
-      const { name, args, env, timeoutMs, nodeVersion, isRealTime, needsDisk } = queue.shift();
+      const { name, args, env, timeoutMs, nodeVersion, isSetup, isRealTime, needsDisk } = queue.shift();
       const hasPassed = await runSuite({
         name,
         command: nodeVersion === undefined ? process.execPath : join(binOf(nodeVersion), 'node'),
         args,
         timeoutMs,
         env: { TEST_TIER: tier, ...(needsDisk ? {} : this.#inMemory), ...env },
-        isLowPriority: !isRealTime,
+        isLowPriority: !isSetup && !isRealTime,
         onOutput: (text) => this.#count(text),
       });
       if (hasPassed) this.#passedSuites++;

@@ -18,6 +18,7 @@ import { isIn, tierOf } from './tiers.mjs';
  * @property {string[]} [files] The test files that it runs.
  * @property {string} [nodeVersion] By default, the version that runs this program.
  * @property {number} [timeoutMs]
+ * @property {boolean} [isSetup] It runs alone, before the others.
  * @property {boolean} [isRealTime] It starts servers, whose timers a busy processor disturbs.
  * @property {boolean} [needsDisk] Its temporary files must not be in memory.
  */
@@ -42,13 +43,13 @@ const DEEP_SEEDS_FACTOR = 4;
 /** The simulator runs seed 50 twice, and compares the traces. */
 const FIRST_SEED = SEED + 49;
 
-/** In the order of their start. The first ones need no Go program, which is built meanwhile. */
+/** The tests with deadlines on the real clock, in the order of their start. */
 const REAL_TIME_TESTS = [
   /\/test\/e2e\//,
   /\/test\/(clusters|compatibility|console)\//,
   /\/test\/(proof\/(?!bit-rot)|big\/|fuzz\/server-bytes)/,
   /\/test\/drill\/(.*\/real\/|drill\.|stories\/restored-with-go)/,
-  /\/test\/(documents|interop)\/(?!package\/(package-|standalone)|kubernetes\/.*fixtures)/,
+  /\/test\/(documents|interop)\/(?!kubernetes\/.*fixtures)/,
 ];
 /** A start of the programs, and the installed package. */
 const START_TESTS = /\/(programs\/(quiet-start|code-cache)|package\/package)\./;
@@ -86,7 +87,8 @@ function program(name, ...args) {
 }
 
 function goPrograms(...flags) {
-  return program('build of the Go programs', 'dist/test/interop/build-oracles.js', ...flags);
+  const args = ['dist/test/interop/build-oracles.js', ...flags];
+  return { name: 'build of the Go programs', args, isSetup: true };
 }
 
 function mutants() {
