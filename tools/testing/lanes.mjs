@@ -66,7 +66,8 @@ export class Lanes {
   async #drain(tier, queue) {
     const mayContinue = process.env.TEST_CONTINUE === 'true';
     while (queue.length > 0 && (this.#failedSuites.length === 0 || mayContinue)) {
-      const { name, args, env, timeoutMs, nodeVersion, isSetup, isRealTime, needsDisk } = queue.shift();
+      const { name, args, env, timeoutMs, nodeVersion, isSetup, isRealTime, needsDisk } =
+        queue.shift();
       const hasPassed = await runSuite({
         name,
         command: nodeVersion === undefined ? process.execPath : join(binOf(nodeVersion), 'node'),
