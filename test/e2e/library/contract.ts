@@ -270,7 +270,9 @@ const CASES = {
   async 'timeoutMs limits the creation of a watch'({ client, etcd }) {
     const restarted = etcd.restart();
     await Promise.resolve();
-    const late = client.watch('k', { timeoutMs: 0 });
+    const late = client.watch('k', { timeoutMs: 1 });
+    // The deadline passes before the restart can continue.
+    blockEventLoop(5);
     await assert.rejects(late.begun, { reason: 'deadlineExceeded' });
     await restarted;
   },
