@@ -108,6 +108,11 @@ export class Defragmentations {
     return nowMs < this.pause.untilMs ? this.pause.phase : 'ready';
   }
 
+  /** A received snapshot aborts a run, which says nothing about the new database. */
+  endPause(): void {
+    this.pause = { untilMs: 0, phase: 'resting' };
+  }
+
   run(done: Done): void {
     this.waiting.push(done);
     if (!this.isRunning) this.next();

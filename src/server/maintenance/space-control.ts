@@ -101,6 +101,7 @@ export class SpaceControl {
 
   /** A received snapshot has replaced the database. */
   onSnapshot(): void {
+    this.ports.defragmentations.endPause();
     this.denseOverhead = 1;
     this.estimate = undefined;
     // The new store starts to count its history here, between two writes.

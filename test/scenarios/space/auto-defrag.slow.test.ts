@@ -60,6 +60,30 @@ test('it waits for enough disk space, with one warning a minute', () => {
   assert.ok(sizeOf(member) < 400_000);
 });
 
+test('a failure on a database that a snapshot has replaced delays no run', () => {
+  const options = { ...ON, snapshotCount: 10, snapshotCatchupEntries: 2 };
+  const cluster = startedCluster(['a', 'b', 'c'], options);
+  const [leader, behind] = [cluster.leader(), cluster.follower()];
+  const write = () => {
+    for (let i = 0; i < 30; i++) leader.put('k', VALUE);
+    leader.time.advance(1000);
+  };
+  behind.disk.freeBytes = () => 1000;
+  write();
+  compact(leader);
+  leader.time.advance(5000);
+  assert.equal(logged(behind, 'automatic defragmentation failed'), 1);
+  behind.disk.freeBytes = () => 1e9;
+  cluster.cut(behind);
+  write();
+  cluster.mend();
+  leader.time.advance(5000);
+  assert.ok(logged(behind, 'applied snapshot') > 0);
+  compact(leader);
+  leader.time.advance(5000);
+  assert.ok(sizeOf(behind) < 400_000);
+});
+
 test('a full cluster recovers after a compaction, whatever the thresholds', () => {
   const options = { autoDefragRatio: 0.99, quotaBackendBytes: 1e6 };
   const cluster = startedCluster(['a', 'b', 'c'], options);
