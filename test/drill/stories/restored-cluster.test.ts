@@ -108,8 +108,13 @@ story('restored members name the old replica that they wait for', async (stage) 
   await stage.join(d, hosts[0], '--read-replica');
   await stage.stop(hosts);
   for (const host of hosts) await restore(host, 'old.db', hosts);
-  for (const host of hosts) host.start();
-  await assertApart(hosts[0], new RegExp(`peer URL ${d.peerUrl}.*read replica`));
+  // The snapshot does not list the replica, so a member learns of it only when the replica dials.
+  for (const host of hosts) {
+    host.start();
+    await host.logged(APART);
+  }
+  for (const host of hosts)
+    await assertApart(host, new RegExp(`peer URL ${d.peerUrl}.*read replica`));
   await d.stop();
   await assertServe(stage, hosts, 'old');
 });
