@@ -115,6 +115,12 @@ D19:
   theirs: '*'
   ours: '*'
   reason: See D18. Go etcd writes the key again only for a new value.
+D20:
+  request: KV.RangeStream row~over-2-MiB
+  field: messages*
+  theirs: '*'
+  ours: '*'
+  reason: A message ends with the record that reaches 2 MiB. Go etcd limits only the number of keys, so its messages can have any size.
 
 # etcdctl: test/interop/etcd/commands/our-etcdctl.ecosystem.test.ts
 C1:

@@ -160,7 +160,7 @@ test('a member that does not lead names all keys of a lease, however many', () =
   const asked = { id: 7n, isRenewal: false, isFromPeer: false, wantsKeys: true };
   follower.leases.ask(asked, (lease) => {
     assert.ok(lease !== undefined && !isEtcdError(lease));
-    named = lease.keys();
+    named = [...lease.keys()];
   });
   cluster.runUntil(() => named !== undefined);
   assert.deepEqual(named?.toSorted(), keys);

@@ -50,7 +50,8 @@ const streams: Row[] = [
   ['end before key', 'KV.RangeStream', { key: 's/', range_end: 'a' }, 'OK'],
   ['a large value', 'KV.Put', { key: 's/50', value: 'x'.repeat(1_200_000) }, 'OK'],
   ['a second large value', 'KV.Put', { key: 's/51', value: 'y'.repeat(1_200_000) }, 'OK'],
-  ['chunks shrink after large ones', 'KV.RangeStream', { key: 's/', range_end: '\x00' }, 'OK'],
+  ['a message that ends with them', 'KV.RangeStream', { key: 's/', range_end: 's/52' }, 'OK'],
+  ['a message of over 2 MiB', 'KV.RangeStream', { key: 's/', range_end: '\x00' }, 'OK'],
   ['the large ones go', 'KV.DeleteRange', { key: 's/50', range_end: 's/52' }, 'OK'],
 ];
 
