@@ -74,7 +74,8 @@ export class Lanes {
         args,
         timeoutMs,
         env: { TEST_TIER: tier, ...(needsDisk ? {} : this.#inMemory), ...env },
-        isLowPriority: !isSetup && !isRealTime,
+        // The quick tier runs beside a developer's other programs, which would starve it.
+        isLowPriority: tier !== 'quick' && !isSetup && !isRealTime,
         onOutput: (text) => this.#count(text),
       });
       if (hasPassed) this.#passedSuites++;
