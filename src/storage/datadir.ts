@@ -74,7 +74,7 @@ export const MEMBER_ENTRIES = {
   'damaged-N': {
     purpose: 'The files that a repair has replaced',
     writer: '`--auto-repair`',
-    damage: 'Nothing; only `etcdutl salvage` reads it.',
+    damage: 'Nothing; only `etcdutl salvage` and `recover` read it.',
   },
   // Last, so that it guards what an interrupted repair has left.
   'start-refused': {
@@ -103,8 +103,14 @@ export interface DataDirPaths {
 }
 
 export function dataDirPaths(options: { dataDir: string; walDir: string }): DataDirPaths {
-  const { dataDir, walDir } = options;
-  const memberDir = `${dataDir}/member`;
+  return memberPaths(`${options.dataDir}/member`, options);
+}
+
+/** For a `member` directory under any name. */
+export function memberPaths(
+  memberDir: string,
+  { dataDir, walDir }: { dataDir: string; walDir: string },
+): DataDirPaths {
   const snapDir = `${memberDir}/snap`;
   return {
     dataDir,

@@ -218,11 +218,11 @@ export const CLUSTER_CASES: Cases = {
     await page.tab.reload();
     assert.match(
       await page.read('.incident', 'reaches 1 of 3 voters'),
-      /Restart the members.*Member a has revision \d+.*etcdctl doctor with --backup-url.*--force-new-cluster/s,
+      /Restart the members.*Member a has revision \d+.*If there is a backup.*etcdutl recover DATA_DIR/s,
     );
     assert.equal(
       await page.read('.incident .steps li:last-child code'),
-      'etcd FLAGS --force-new-cluster  # on member a',
+      'etcd FLAGS  # on member a',
     );
     assert.deepEqual(await page.readAll('tbody code'), ids.map(hexOf));
     await page.read('.chart canvas');

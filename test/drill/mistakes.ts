@@ -39,7 +39,13 @@ interface Mistake {
   readonly needs?: Capability;
 }
 
-const RESTORES = ['snapshot-restore', 'backup-restore', 'force-new-cluster', 'salvage'] as const;
+const RESTORES = [
+  'snapshot-restore',
+  'backup-restore',
+  'force-new-cluster',
+  'salvage',
+  'recover',
+] as const;
 const TLS_ROLLOUTS = [
   'enable-tls',
   'enable-certs-dir',
@@ -176,7 +182,8 @@ function walDirForgotten(situation: Situation): Commands {
       return [mark({ kind: 'move-aside', host, keepsWal: true })];
     }
     const args = now(action.args).filter((word) => word !== '--wal-dir' && word !== host.walDir);
-    if (args[1] === 'restore') world.correction = [moveAside(host), action];
+    if (args[1] === 'restore' || args[0] === 'recover')
+      world.correction = [moveAside(host), action];
     // A refusal that names the flag makes the operator add it.
     const attempts = [args];
     return [mark({ ...action, args: () => attempts.pop() ?? now(action.args) })];

@@ -23,7 +23,7 @@ export interface Plan extends Setting {
 const REAL_EACH = 10;
 
 /** These have the most variants, and are drawn twice as often. */
-const RISKIEST: readonly ProcedureName[] = ['snapshot-restore', 'force-new-cluster', 'replace'];
+const RISKIEST: readonly ProcedureName[] = ['snapshot-restore', 'replace'];
 
 interface Theme {
   readonly options: readonly Option[];

@@ -5,8 +5,12 @@ import { type FlagRow, flag } from '../command/flag-row.js';
 import type { Call } from './call.js';
 import { RESTORE } from './snapshot-rows.js';
 
-const TIMELINE = flag('timeline', 'string', 'Use only the timeline with this number or ID');
-const KEY_FILE = flag('backup-key-file', 'string', 'File with the keys of an encrypted backup');
+export const TIMELINE = flag('timeline', 'string', 'Use only the timeline with this number or ID');
+export const KEY_FILE = flag(
+  'backup-key-file',
+  'string',
+  'File with the keys of an encrypted backup',
+);
 
 export const POINT_FLAGS: readonly FlagRow[] = [
   flag('revision', 'uint', 'The revision to return to'),

@@ -4,8 +4,9 @@ import { parseTime } from '../../host/calendar.js';
 import { createNodeBackups } from '../../host/node/backup/node-backups.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
 import { type Archive, asProblem, readHistories } from '../../restore/archive-reader.js';
-import type { History } from '../../restore/history.js';
+import { type History, momentText, type Range } from '../../restore/history.js';
 import type { Goal } from '../../restore/selection.js';
+import { Lineage } from '../../storage/archive/lineage.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
@@ -20,34 +21,57 @@ export function goalOf({ flags }: Call): Goal {
 }
 
 export async function withArchive<Result>(
-  { flags, errors }: Call,
+  call: Call,
   url: string,
   use: (archive: Archive, histories: readonly History[]) => Promise<Result>,
-  timeline: string = flags.text('timeline'),
+  timeline: string = call.flags.text('timeline'),
 ): Promise<Result> {
-  const backups = createNodeBackups();
   const progress = new Progress('backup');
-  const keyFile = flags.text('backup-key-file');
   let archive: Archive | undefined;
   try {
-    archive = {
-      url,
-      store: backups.openStore(url),
-      crypto: createNodeCrypto(),
-      cipher: backups.cipher,
-      keys: keyFile === '' ? [] : backups.readKeys(keyFile),
-      progress: (state) => progress.tell(state),
-      warn(message) {
-        progress.end();
-        errors.line(`Warning: ${message}`);
-        errors.flush();
-      },
-    };
+    archive = openArchive(call, url, progress);
     return await use(archive, await readHistories(archive, timeline));
   } catch (error) {
     throw new Failure(ExitCode.error, asProblem(error).message);
   } finally {
     progress.end();
     archive?.store.close();
+  }
+}
+
+/** Throws BackupError. The caller closes the store. */
+export function openArchive(
+  { flags, errors }: Call,
+  url: string,
+  progress: Pick<Progress, 'tell' | 'end'>,
+): Archive {
+  const backups = createNodeBackups();
+  const keyFile = flags.text('backup-key-file');
+  return {
+    url,
+    store: backups.openStore(url),
+    crypto: createNodeCrypto(),
+    cipher: backups.cipher,
+    keys: keyFile === '' ? [] : backups.readKeys(keyFile),
+    progress: (state) => progress.tell(state),
+    warn(message) {
+      progress.end();
+      errors.line(`Warning: ${message}`);
+      errors.flush();
+    },
+  };
+}
+
+/** A drill that ran while production was down looks like its successor. */
+export function warnOfReplaced(
+  archive: Archive,
+  histories: readonly History[],
+  chosen: Range,
+): void {
+  for (const { timeline, tip } of new Lineage(histories).heads()) {
+    if (timeline.number >= chosen.timeline.number) continue;
+    archive.warn(
+      `timeline ${chosen.timeline.number} has replaced timeline ${timeline.number}, which ends at ${momentText(tip)}; if it comes from a drill, restore with --timeline ${timeline.id}`,
+    );
   }
 }

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { sizeText } from '../../base/quantities.js';
 import { timeText } from '../../host/calendar.js';
 import { nodeClock } from '../../host/node/node-clock.js';
-import type { Archive } from '../../restore/archive-reader.js';
 import { type History, momentText, type Range } from '../../restore/history.js';
 import { recordOrigin } from '../../restore/origin.js';
 import { releaseTimeline } from '../../restore/release.js';
@@ -15,7 +14,7 @@ import { Lineage, releaseOf } from '../../storage/archive/lineage.js';
 import { rejectionText } from '../../storage/archive/names.js';
 import { printTable } from '../command/box-table.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
-import { goalOf, withArchive } from './backup-source.js';
+import { goalOf, warnOfReplaced, withArchive } from './backup-source.js';
 import { requireFormat } from '../keys/key-text.js';
 import type { Call } from './call.js';
 import { newHost } from './database-file.js';
@@ -110,16 +109,6 @@ export async function restore(call: Call): Promise<void> {
     }),
   );
   call.out.line(summary);
-}
-
-/** A drill that ran while production was down looks like its successor. */
-function warnOfReplaced(archive: Archive, histories: readonly History[], chosen: Range): void {
-  for (const { timeline, tip } of new Lineage(histories).heads()) {
-    if (timeline.number >= chosen.timeline.number) continue;
-    archive.warn(
-      `timeline ${chosen.timeline.number} has replaced timeline ${timeline.number}, which ends at ${momentText(tip)}; if it comes from a drill, restore with --timeline ${timeline.id}`,
-    );
-  }
 }
 
 export async function release(call: Call): Promise<void> {

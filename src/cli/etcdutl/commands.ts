@@ -5,7 +5,7 @@ import { flag } from '../command/flag-row.js';
 import { BACKUP_LIST, BACKUP_RELEASE, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
 import type { Call } from './call.js';
 import { CERTS } from './certs/rows.js';
-import { ACCEPT_DAMAGE, SALVAGE } from './damage-rows.js';
+import { ACCEPT_DAMAGE, RECOVER, SALVAGE } from './damage-rows.js';
 import { KEY_COMMANDS } from './keys/rows.js';
 import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
@@ -139,6 +139,7 @@ export const ROOT: CommandRow<Call> = {
     BACKUP,
     CERTS,
     CHECK,
+    RECOVER,
     SALVAGE,
     ACCEPT_DAMAGE,
     {

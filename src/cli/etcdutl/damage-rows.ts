@@ -1,13 +1,45 @@
-// The commands for a damaged data directory.
+// The commands for a lost cluster or a damaged data directory.
 
 import type { CommandRow } from '../command/command-row.js';
 import { flag } from '../command/flag-row.js';
+import { KEY_FILE, TIMELINE } from './backup-rows.js';
 import type { Call } from './call.js';
 
 const DIRECTORY_FLAGS = [
   flag('data-dir', 'string', 'Data directory of a stopped member', { isRequired: true }),
   flag('wal-dir', 'string', 'WAL directory, if the member has --wal-dir'),
 ];
+
+const ALLOW_AUTH_OFF = flag(
+  'allow-auth-off',
+  'bool',
+  'Disable authentication if its setting or the root user is lost',
+);
+
+export const RECOVER: CommandRow<Call> = {
+  name: 'recover',
+  isExtension: true,
+  operands: '<data dir, snapshot file or backup URL>...',
+  summary: 'Finds the source that loses least, and writes a new cluster from it',
+  examples: [
+    '  etcdutl recover m1.etcd m2.etcd backup.db file:///var/backups/etcd',
+    '  etcdutl recover m1.etcd --data-dir new.etcd --name m1 --initial-advertise-peer-urls http://10.0.0.1:2380',
+  ].join('\n'),
+  flags: [
+    flag('data-dir', 'string', 'Data directory of the new member; without it, nothing is written'),
+    flag(
+      'wal-dir',
+      'string',
+      'WAL directory of the new member; for a source, use DATA_DIR,WAL_DIR',
+    ),
+    flag('name', 'string', 'Name of the new member'),
+    flag('initial-advertise-peer-urls', 'string', 'Peer URLs of the new member'),
+    TIMELINE,
+    KEY_FILE,
+    ALLOW_AUTH_OFF,
+  ],
+  load: async () => (await import('./recover.js')).recover,
+};
 
 export const SALVAGE: CommandRow<Call> = {
   name: 'salvage',
@@ -16,14 +48,7 @@ export const SALVAGE: CommandRow<Call> = {
   operandCount: 1,
   summary: 'Writes a snapshot from what is left of a damaged data directory, without changing it',
   examples: '  etcdutl salvage --data-dir /var/lib/etcd salvaged.db',
-  flags: [
-    ...DIRECTORY_FLAGS,
-    flag(
-      'allow-auth-off',
-      'bool',
-      'Disable authentication if its setting or the root user is lost',
-    ),
-  ],
+  flags: [...DIRECTORY_FLAGS, ALLOW_AUTH_OFF],
   load: async () => (await import('./salvage.js')).salvage,
 };
 

@@ -2,17 +2,14 @@
 
 import { silentLogger } from '../../base/log.js';
 import type { DiskFile, Host } from '../../host/host.js';
-import { type Damage, LISTED_MAX, type OnProgress } from '../../restore/salvage/damage.js';
+import { type Damage, LISTED_MAX } from '../../restore/salvage/damage.js';
 import { type DirectorySurvey, surveyDirectory } from '../../restore/salvage/directory-survey.js';
 import { type Examination, type ExaminePorts, examine } from '../../server/examination/examine.js';
 import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
 import { ExitCode, Failure } from '../command/failure.js';
-import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
 import { newMemberHost, openForReading } from './database-file.js';
-
-/** Without a terminal, progress is a line at this interval. */
-const LINE_INTERVAL_MS = 10_000;
+import { StepProgress } from './step-progress.js';
 
 export function pathsOf({ flags }: Call): DataDirPaths {
   return dataDirPaths({ dataDir: flags.text('data-dir'), walDir: flags.text('wal-dir') });
@@ -79,20 +76,12 @@ export function withSurvey<Result>(
   use: (survey: DirectorySurvey) => Promise<Result>,
 ): Promise<Result> {
   return withLock(call, action, async (database, host) => {
-    const line = new Progress(action);
-    const show = displayOf(call, line);
-    let state = '';
-    const progress: OnProgress = (step, done = 0, total = 0) => {
-      state = total ? `${step}, ${Math.min(100, Math.floor((100 * done) / total))} %` : step;
-      show(state);
-    };
-    // Indexing and compaction report nothing until they end.
-    const ticker = setInterval(() => show(state), 1000).unref();
+    const progress = new StepProgress(call, action);
     try {
-      return await use(surveyDirectory({ host, paths: pathsOf(call), database, progress }));
+      const paths = pathsOf(call);
+      return await use(surveyDirectory({ host, paths, database, progress: progress.report }));
     } finally {
-      clearInterval(ticker);
-      line.end();
+      progress.end();
     }
   });
 }
@@ -103,15 +92,4 @@ export function damageLines(damage: readonly Damage[]): string[] {
     .map(({ file, problem }) => `damage: ${file}: ${problem}`);
   const moreCount = damage.length - lines.length;
   return moreCount > 0 ? [...lines, `damage: ${moreCount} more, which -w json lists`] : lines;
-}
-
-function displayOf({ errors }: Call, line: Progress): (state: string) => void {
-  let nextMs = performance.now() + LINE_INTERVAL_MS;
-  return (state) => {
-    line.tell(state);
-    if (process.stderr.isTTY || performance.now() < nextMs) return;
-    nextMs = performance.now() + LINE_INTERVAL_MS;
-    errors.line(state);
-    errors.flush();
-  };
 }

@@ -13,7 +13,7 @@ import type { Call } from './call.js';
 import { damageLines, isJsonWanted, pathsOf, withSurvey } from './damaged-directory.js';
 import { assertExists, diskWords, newHost } from './database-file.js';
 
-const RESULTS = {
+export const RESULTS = {
   complete: { exitCode: 0, text: 'nothing was lost' },
   incomplete: { exitCode: 2, text: 'data was lost' },
   unverified: { exitCode: 3, text: 'data may be lost or wrong' },
@@ -80,14 +80,20 @@ function linesOf(report: SalvageReport, path: string): string[] {
   return [
     ...damageLines(report.damage),
     `source: ${source}, and ${replayedEntries} entries of the WAL`,
-    ...report.repairs.map((repair) => `repaired: ${repair}`),
-    ...lossesOf(report).map((loss) => `lost: ${loss}`),
-    ...keyLines(report),
+    ...findingLines(report),
     ...report.doubts.map((doubt) => `unverified: ${doubt}`),
     authentication === 'turned-off'
       ? 'authentication: TURNED OFF; enable it before clients can reach the restored cluster'
       : `authentication: ${authentication}`,
     `wrote ${path} with ${keyCount} keys at revision ${revision}: ${RESULTS[result].text}`,
+  ];
+}
+
+export function findingLines(report: SalvageReport): string[] {
+  return [
+    ...report.repairs.map((repair) => `repaired: ${repair}`),
+    ...lossesOf(report).map((loss) => `lost: ${loss}`),
+    ...keyLines(report),
   ];
 }
 

@@ -68,7 +68,7 @@ function failed(complaint: string): Failure {
   return new Failure(ExitCode.error, complaint);
 }
 
-function placesOf(
+export function placesOf(
   flags: FlagValues,
 ): Pick<RestorationOptions, 'dataDir' | 'walDir' | 'walInMember' | 'walInData'> {
   const dataDir = flags.text('data-dir') || `${flags.text('name')}.etcd`;
@@ -97,9 +97,16 @@ async function foundingOf(host: Host, log: Logger, flags: FlagValues): Promise<F
     (await advertiseComplaint(host, log, { name, own, advertised })) ??
     duplicateComplaint(initialCluster);
   if (complaint !== undefined) throw failed(complaint);
+  return foundingFor(host, name, { initialCluster, token: flags.text('initial-cluster-token') });
+}
+
+export function foundingFor(
+  host: Host,
+  name: string,
+  cluster: { readonly initialCluster: InitialCluster; readonly token: string },
+): Founding {
   const sha1 = (bytes: Uint8Array): Uint8Array => host.crypto.sha1(bytes);
-  const token = flags.text('initial-cluster-token');
-  const members = foundingMembers(sha1, { initialCluster, token });
+  const members = foundingMembers(sha1, cluster);
   const localId = members.find((member) => member.name === name)?.id ?? 0n;
   const clusterId = clusterIdOf(
     sha1,
@@ -122,7 +129,7 @@ function duplicateComplaint(cluster: InitialCluster): string | undefined {
   return `initial cluster ${initialClusterText(cluster)} has duplicate url`;
 }
 
-async function restored(
+export async function restored(
   host: Host,
   log: Logger,
   options: RestorationOptions,

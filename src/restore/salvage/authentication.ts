@@ -30,7 +30,7 @@ export function settleAuthentication(
 
 function refusal(problem: string): BackupError {
   return new BackupError(
-    `${problem}; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled`,
+    `${problem}; nothing was written. Pass --allow-auth-off to continue with authentication disabled`,
   );
 }
 

@@ -109,7 +109,8 @@ function receivedDamage({ host, progress }: Directory, path: string): Damage[] {
   }
 }
 
-function metasOf({ metas }: PageSource): Meta[] {
+/** Newest first. */
+export function metasOf({ metas }: PageSource): Meta[] {
   return metas.filter((meta) => typeof meta !== 'string').sort((a, b) => b.txid - a.txid);
 }
 

@@ -310,7 +310,7 @@ const changed = (changes, options = {}) =>
       'lacks every list of buckets',
       purged,
       damaged('consistent_index'),
-      'the authentication setting is lost; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'the authentication setting is lost; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
     [
       'lacks every list of buckets, with --allow-auth-off',
@@ -1077,7 +1077,7 @@ const changed = (changes, options = {}) =>
       'may have been enabled where nothing shows the end of the WAL',
       lazySpecimen(rootOnly),
       removed(PATHS.dbPath),
-      'there is a root user, and lost data may have enabled authentication; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'there is a root user, and lost data may have enabled authentication; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
     [
       'stays enabled',
@@ -1097,7 +1097,7 @@ const changed = (changes, options = {}) =>
       'has lost its root user',
       enabled,
       withoutRoot,
-      'authentication is enabled, but the root user is lost; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'authentication is enabled, but the root user is lost; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
     [
       'has lost its root user, with --allow-auth-off',
@@ -1109,7 +1109,7 @@ const changed = (changes, options = {}) =>
       'is off beside authenticated requests',
       enabled,
       all(turnedOff, ofGo),
-      'the WAL has authenticated requests, but the salvaged data has authentication disabled; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'the WAL has authenticated requests, but the salvaged data has authentication disabled; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
     [
       'was disabled by a request',
@@ -1133,19 +1133,19 @@ const changed = (changes, options = {}) =>
       'may have been enabled by a lost entry',
       prepared,
       lostEntry('<14>'),
-      'there is a root user, and lost data may have enabled authentication; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'there is a root user, and lost data may have enabled authentication; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
     [
       'may have been enabled after the end of the WAL',
       prepared,
       lostEntry('<19>'),
-      'there is a root user, and lost data may have enabled authentication; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'there is a root user, and lost data may have enabled authentication; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
     [
       'may have been enabled on any page',
       prepared,
       all(damaged('<5>', garble), removed(PATHS.checksumsPath)),
-      'there is a root user, and lost data may have enabled authentication; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'there is a root user, and lost data may have enabled authentication; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
     [
       'cannot have been enabled without a root user',
@@ -1160,7 +1160,7 @@ const changed = (changes, options = {}) =>
       'may have been enabled with the root user',
       withName,
       lostEntry('lost'),
-      'the WAL has authenticated requests, but the salvaged data has authentication disabled; no snapshot was written. Pass --allow-auth-off to write one with authentication disabled',
+      'the WAL has authenticated requests, but the salvaged data has authentication disabled; nothing was written. Pass --allow-auth-off to continue with authentication disabled',
     ],
   ]);
 }

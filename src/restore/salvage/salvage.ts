@@ -57,6 +57,16 @@ export async function salvage(
   directory: DirectorySurvey,
   options: SalvageOptions,
 ): Promise<SalvageReport> {
+  const report = await salvageDatabase(directory, options);
+  appendHash(directory, directory.host.disk.open(options.path, { mode: 'read-write' }));
+  return report;
+}
+
+/** Like `salvage`, but the file gets no hash and is not synced. */
+export async function salvageDatabase(
+  directory: DirectorySurvey,
+  options: SalvageOptions,
+): Promise<SalvageReport> {
   const { host } = directory;
   const open = (): DiskFile => host.disk.open(options.path, { mode: 'read-write' });
   const received = snapFiles(directory, '.snap.db').map((path) =>
@@ -69,7 +79,6 @@ export async function salvage(
     const report = await new Completion(directory, plan, database).run(options);
     await database.close();
     database = undefined;
-    appendHash(directory, open());
     return report;
   } finally {
     database?.abandon();

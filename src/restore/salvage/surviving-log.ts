@@ -41,6 +41,8 @@ interface Place {
 export class SurvivingLog {
   readonly damage: Damage[] = [];
   memberId: bigint | undefined;
+  clusterId: bigint | undefined;
+  snapshotIndex = 0;
   /** The highest index that is known to be committed. */
   commit = 0;
   /** Why entries may have followed the last one. */
@@ -49,7 +51,7 @@ export class SurvivingLog {
   startsEmpty = false;
   private readonly disk: Disk;
   private readonly places: Place[] = [];
-  private snapshotIndex = 0;
+  private snapshotTerm = 0;
   private isAfterDamage = false;
   private isInBootstrap = true;
   private buffer = new Uint8Array(0);
@@ -75,6 +77,12 @@ export class SurvivingLog {
 
   get lastIndex(): number {
     return Math.max(this.places.at(-1)?.index ?? 0, this.snapshotIndex);
+  }
+
+  termAt(index: number): number | undefined {
+    if (index === this.snapshotIndex) return this.snapshotTerm;
+    const place = this.places.at(this.seek(index));
+    return place?.index === index ? place.term : undefined;
   }
 
   /** The parts of `span` that the WAL lacks. */
@@ -183,6 +191,7 @@ export class SurvivingLog {
     if (type === RecordType.snapshot) return this.takeSnapshot(data);
     if (type !== RecordType.metadata || start > HEAD_BYTES_MAX) return data.length === 0;
     this.memberId ??= parseMetadata(data)?.nodeId;
+    this.clusterId ??= parseMetadata(data)?.clusterId;
     return true;
   }
 
@@ -197,6 +206,7 @@ export class SurvivingLog {
     const isReceived = !own || (own.index === snapshot.index && own.term !== snapshot.term);
     if (isReceived) this.dropFrom(this.commit + 1);
     this.snapshotIndex = Math.max(this.snapshotIndex, snapshot.index);
+    this.snapshotTerm = Math.max(this.snapshotTerm, snapshot.term);
     return true;
   }
 

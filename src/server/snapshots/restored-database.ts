@@ -33,8 +33,7 @@ export function renewDatabase(
   log.info('Trimming membership information from the backend...');
   for (const bucket of ['members', 'members_removed'] as const) clearBucket(backend, bucket);
   if (bumpRevision > 0) {
-    // Without any record etcd counts from 0; the members of a cluster must agree, whoever restores.
-    const latest = records.newestMain === 1 ? 0 : records.newestMain;
+    const latest = latestRevision(records);
     if (latest + bumpRevision >= COUNTER_END) return '--bump-revision is too large';
     raiseRevision(backend, { latest, by: bumpRevision }, log);
   }
@@ -44,6 +43,11 @@ export function renewDatabase(
   backend.put('meta', 'term', u64BigEndian(position.term));
   backend.beginHistory(undefined);
   return undefined;
+}
+
+export function latestRevision(records: Opened['records']): Revision {
+  // Without any record etcd counts from 0; the members of a cluster must agree, whoever restores.
+  return records.newestMain === 1 ? 0 : records.newestMain;
 }
 
 const ONLY_VOTERS = { learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };

@@ -38,7 +38,7 @@ import {
 } from '../../wire/gen/raftpb.js';
 import { checkRevisions } from '../examination/boot-checks.js';
 import { type Opened, openDatabase } from '../state/open-database.js';
-import { renewDatabase } from './restored-database.js';
+import { latestRevision, renewDatabase } from './restored-database.js';
 import { copySnapshot, type SnapshotCopy } from './snapshot-copy.js';
 import { v2MembershipJson } from './v2-membership.js';
 
@@ -56,6 +56,8 @@ export interface RestorationOptions {
   readonly founding: Founding;
   readonly skipHashCheck: boolean;
   readonly bumpRevision: number;
+  /** In place of `bumpRevision`: the revision to raise the database to. */
+  readonly newRevision?: (opened: Opened) => number;
   readonly walSegmentBytes: number;
 }
 
@@ -200,7 +202,10 @@ class Restoration {
   }
 
   private renew(opened: Opened, then: () => void): void {
-    const { founding, bumpRevision } = this.options;
+    const { founding, newRevision } = this.options;
+    const bumpRevision = newRevision
+      ? newRevision(opened) - latestRevision(opened.records)
+      : this.options.bumpRevision;
     const { members } = founding;
     const position = { index: members.length, term: TERM };
     // As at every start, but here already: a raised revision would cover up what is missing.

@@ -103,7 +103,8 @@ export function parseHistory(text: string): History {
   return decodeStamp(bytes);
 }
 
-function decodeStamp(bytes: Uint8Array): History {
+/** `bytes` begin with a meta page. */
+export function decodeStamp(bytes: Uint8Array): History {
   const view = viewOf(bytes);
   const count = view.getUint32(COUNT_AT, true);
   const isValid =

@@ -51,7 +51,7 @@ scenario(
 
     await cluster.kill(a);
     const leaderless = await cluster.finds(/critical quorum: No leader: 2 of 3/);
-    assert.doesNotMatch(JSON.stringify(leaderless.findings), /force-new-cluster/);
+    assert.doesNotMatch(JSON.stringify(leaderless.findings), /etcdutl recover/);
     await cluster.start([a]);
     await update(c, oldUrl(c));
     await cluster.assertRecovered();

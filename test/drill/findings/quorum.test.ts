@@ -43,7 +43,7 @@ scenario(
 
     await cluster.kill(b, c);
     const lost = await cluster.finds(/No quorum: 1 of 3/);
-    assert.doesNotMatch(lost.commands.join(), /force-new-cluster/);
+    assert.doesNotMatch(lost.commands.join(), /etcdutl recover/);
     await cluster.follow(lost);
     await cluster.assertRecovered();
   },
@@ -68,10 +68,10 @@ scenario(
       new RegExp(`recovery: Member m3 has revision ${revision} `),
       `--backup-url=${ARCHIVE}`,
     );
-    assert.match(read.fix, /restore the backup/);
-    assert.doesNotMatch(JSON.stringify(await cluster.doctor()), /force-new-cluster/);
+    assert.match(read.fix, /continue from the backup/);
+    assert.doesNotMatch(JSON.stringify(await cluster.doctor()), /continue from m3/);
     const reported = await cluster.finds(/recovery: .* as the members last saw it/);
-    assert.match(reported.fix, /restore the backup/);
+    assert.match(reported.fix, /continue from the backup/);
     await cluster.follow(read);
     await cluster.assertRecovered([cluster.hosts[2]]);
   },

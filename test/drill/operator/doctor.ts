@@ -15,9 +15,9 @@ import {
   start,
   stop,
 } from './actions.js';
-import { flagsOf, type Host, USUAL_FLAGS } from './host.js';
+import { type Flags, flagsOf, type Host, USUAL_FLAGS } from './host.js';
 import { connected, finish, launch } from './programs.js';
-import { joinCredentials, restoration } from './recipes.js';
+import { backupFlag, joinCredentials, movedSource, recovery } from './recipes.js';
 import type { World } from './world.js';
 
 export interface Diagnosis {
@@ -86,15 +86,15 @@ function parseCommand(world: World, line: string, verbatim?: Verbatim): Action[]
   if (command === 'systemctl stop etcd') return [stop(host)];
   if (/^cp (NEW_|CURRENT_FILE)/.test(command)) return [install(host)];
   if (program === 'mv') return [moveAside(host)];
-  if (command.startsWith('cp -a DATA_DIR')) return [{ kind: 'copy-aside', host }];
   if (program === 'rm')
     return [{ kind: 'delete', host, path: args[1].replace('DATA_DIR', host.dataDir) }];
   if (program === 'sleep') return [sleep(host, Number(args[0]))];
   const how = verbatim && { onSuccess: verbatim.onOutput };
   if (program === 'etcdctl') return [etcdctl(host, args, how)];
-  if (program === 'etcdutl' && args[1] === 'restore') {
-    const { data } = host.directory;
-    return [restoration(world)(host, args, () => data)];
+  if (program === 'etcdutl' && args[0] === 'recover') {
+    const withSource = (): string[] =>
+      args.map((word) => (word.startsWith('DATA_DIR.') ? movedSource(host) : word));
+    return [recovery(world, host, withSource)];
   }
   if (program === 'etcdutl') return [etcdutl(host, args, how)];
   if (program === 'etcd') return [startWith(world, host, args)];
@@ -135,13 +135,16 @@ function fillPlaceholders(world: World, host: Host, command: string): string {
 }
 
 function startWith(world: World, host: Host, args: readonly string[]): Action {
-  const { 'force-new-cluster': force, 'join-replace': replaces, ...flags } = flagsOf(args);
+  const { 'join-replace': replaces, ...flags } = flagsOf(args);
   const credentials = flags.join === undefined ? {} : joinCredentials(world, String(flags.join));
-  const once = {
-    ...(force && { 'force-new-cluster': force }),
-    ...(replaces && { 'join-replace': replaces }),
-  };
-  return start(host, { edit: { ...USUAL_FLAGS, ...flags, ...credentials }, once });
+  const once = replaces ? { 'join-replace': replaces } : {};
+  const edit = (): Flags => ({
+    ...USUAL_FLAGS,
+    ...(world.sharedFlags['backup-url'] && backupFlag(world, host)),
+    ...flags,
+    ...credentials,
+  });
+  return start(host, { edit, once });
 }
 
 function hostOf(world: World, comment: string): Host | undefined {

@@ -109,7 +109,8 @@ async function runCommand(world: World, action: Command, depth: number): Promise
   const { host, kind } = action;
   if (kind === 'etcdctl') await listMembers(world);
   const args = now(action.args);
-  if (args[1] === 'restore') world.lastRestores.set(host, withoutMistake(action));
+  if (args[1] === 'restore' || args[0] === 'recover')
+    world.lastRestores.set(host, withoutMistake(action));
   // A running member changes its directory by itself.
   const before = kind === 'etcdutl' && !host.isRunning ? stateOf(host) : undefined;
   const { process, hasEnded } = await shell.withVolume(world, action, async () => {

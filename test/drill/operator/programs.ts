@@ -18,7 +18,7 @@ export interface Invocation {
 const COMMAND_TIMEOUT_MS = 30_000;
 const ONLY_ETCD_TS =
   /^(--join.*|--read-replica|--auto-reclaim|--auto-repair|--certs-dir|--backup-url)$/;
-const ONLY_OUR_ETCDUTL = ['backup', 'salvage', 'accept-damage', 'check', 'certs'];
+const ONLY_OUR_ETCDUTL = ['backup', 'recover', 'salvage', 'accept-damage', 'check', 'certs'];
 
 export function launch(world: World, invocation: Invocation): Process {
   const { machine, program, args, asRoot } = invocation;

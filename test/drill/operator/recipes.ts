@@ -2,6 +2,7 @@
 
 import {
   type Action,
+  type Command,
   etcdctl,
   etcdutl,
   moveAside,
@@ -110,7 +111,7 @@ export function regrow(world: World, hosts: readonly Host[]): Action[] {
   ]);
 }
 
-/** DISASTER_RECOVERY.md, "Continue from one member". */
+/** RESTORE.md, "Forcing a new cluster". */
 export function continueFrom(world: World, host: Host): Action[] {
   const others = world.roster.filter((one) => one !== host);
   return [
@@ -150,7 +151,7 @@ export function identityFlags(
 /** Makes the commands of one restore. After each, its member must serve `data`. */
 export function restoration(world: World, recipes?: ReadonlyMap<Host, readonly Action[]>) {
   let origin = world.newOrigin('restore');
-  return (host: Host, args: readonly string[], data: () => Data): Action => {
+  return (host: Host, args: readonly string[], data: () => Data): Command => {
     const onSuccess = (): void => {
       // The same commands begin another history once the previous one has run and been stopped.
       const isRunning = world.hosts.some((one) => one.isRunning && one.directory.origin === origin);
@@ -163,6 +164,22 @@ export function restoration(world: World, recipes?: ReadonlyMap<Host, readonly A
     };
     return etcdutl(host, args, { onSuccess });
   };
+}
+
+/** The directories that `host` moved aside last, as a source of `etcdutl recover`. */
+export function movedSource({ directories, aside }: Host): string {
+  return directories.map((path) => `${path}${aside?.suffix ?? ''}`).join();
+}
+
+/** The new cluster must serve what the member had before it was moved aside. */
+export function recovery(world: World, host: Host, args: () => string[]): Action {
+  const { data } = host.directory;
+  const command = restoration(world)(host, [], () => data);
+  const onSuccess = (stdout: string, exitCode: number): void => {
+    if (!stdout.includes('The backup continues')) renewBackupUrl(world);
+    command.onSuccess(stdout, exitCode);
+  };
+  return { ...command, args, onSuccess };
 }
 
 /** Repeats the current restore on all members, without its mistakes. */

@@ -41,6 +41,7 @@ const TABLE = {
   'rotate-cas': { commands: tls.rotateCas, needs: 'tls' },
   upgrade: { commands: configuration.upgrade, needs: 'previous' },
   'roll-back': { commands: configuration.rollBack, needs: 'previous' },
+  recover: { commands: restore.recover },
   'switch-to-go': { commands: configuration.switchToGo, needs: 'go' },
 } as const;
 

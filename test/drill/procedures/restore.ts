@@ -1,4 +1,4 @@
-// The procedures of BACKUP.md, and "No quorum" of DISASTER_RECOVERY.md.
+// The procedures of BACKUP.md, and "Recover from quorum loss" of DISASTER_RECOVERY.md.
 
 import type { Prng } from '../../../src/host/prng.js';
 import { read } from '../checks/traffic.js';
@@ -21,6 +21,8 @@ import {
   BUMP,
   continueFrom,
   identityFlags,
+  movedSource,
+  recovery,
   regrow,
   renewBackupUrl,
   restoration,
@@ -112,8 +114,13 @@ function restore(world: World, random: Prng, source: Source): Action[] {
   ];
 }
 
+export function forceNewCluster(world: World, random: Prng): Commands {
+  const host = shuffled(random, world.voters).find(({ isOff }) => !isOff);
+  return continueFrom(world, host);
+}
+
 /** As the manual describes it, or as doctor prints it after a majority is lost. */
-export async function forceNewCluster(world: World, random: Prng): Promise<Commands> {
+export async function recover(world: World, random: Prng): Promise<Commands> {
   const available = shuffled(random, world.voters).filter(({ isOff }) => !isOff);
   const [host] = available;
   if (world.voters.length > 1 && random.chance(1, 3)) {
@@ -126,5 +133,13 @@ export async function forceNewCluster(world: World, random: Prng): Promise<Comma
     const finding = (await runDoctor(world)).findings.find(({ check }) => check === 'recovery');
     if (finding?.commands) return actionsOf(world, finding);
   }
-  return continueFrom(world, host);
+  const identity = ['--name', host.name, '--initial-advertise-peer-urls', world.peerUrlOf(host)];
+  const others = world.roster.filter((one) => one !== host);
+  return [
+    ...world.roster.map(stop),
+    moveAside(host),
+    recovery(world, host, () => ['recover', movedSource(host), ...host.place, ...identity]),
+    start(host, { edit: () => ({ ...USUAL_FLAGS, ...backupFlag(world, host) }) }),
+    ...regrow(world, others),
+  ];
 }

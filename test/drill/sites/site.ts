@@ -70,7 +70,8 @@ export interface Launch {
 export interface Fault {
   readonly call: 'read' | 'write' | 'sync' | 'rename';
   readonly nth: number;
-  readonly effect: 'EIO' | 'ENOSPC' | 'kill';
+  /** Only the virtual site has `power-loss`, which is a kill that also drops unsynced writes. */
+  readonly effect: 'EIO' | 'ENOSPC' | 'kill' | 'power-loss';
 }
 
 export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';

@@ -121,7 +121,10 @@ export class Operator {
       const command = line.split('  # ')[0].replaceAll("'", '').replaceAll('DATA_DIR', 'data');
       const [program, ...args] = command.split(' ');
       if (command === 'systemctl stop etcd') await host.stop();
+      else if (lines[at + 1]?.startsWith('etcdutl recover')) host.machine.move(args[0], args[1]);
       else if (program === 'mv') await this.moveAside(host);
+      else if (program === 'etcdutl')
+        await host.run(command.replace('NAME', host.name).replace('PEER_URL', host.peerUrl));
       else if (program === 'rm') host.machine.remove(args[1]);
       else if (program === 'etcd') host.start(args.slice(1).join(' '));
       else if (program === 'sleep') await stage.site.sleep(Number(args[0]) * 1000);
@@ -153,7 +156,9 @@ function isNamed(text: string, { name, clientUrl }: Host): boolean {
 }
 
 function moves({ commands = [] }: Finding, host: Host): boolean {
-  return commands.some((line) => line.startsWith('mv ') && isOn(line, host));
+  const runs = (start: string): boolean =>
+    commands.some((line) => line.startsWith(start) && isOn(line, host));
+  return runs('mv ') && !runs('etcdutl recover');
 }
 
 function textOf({ message, fix = '' }: Finding): string {

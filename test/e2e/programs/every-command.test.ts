@@ -54,6 +54,7 @@ const OFFLINE = lines(`
   etcdutl version | etcdutl help | etcdutl completion bash | etcdutl snapshot status $DB
   etcdutl snapshot restore $DB --data-dir data | etcdutl hashkv $DB | etcdutl get $DB k
   etcdutl ls $DB | etcdutl du $DB | etcdutl check data | etcdutl defrag data
+  etcdutl recover data
   etcdutl salvage --data-dir data salvaged.db | etcdutl migrate --data-dir other --target-version 3.6
   etcdutl certs init a=127.0.0.1 | etcdutl certs add-member b=127.0.0.1 | etcdutl certs add-client u
   etcdutl certs list | etcdutl certs renew u | etcdutl certs revoke u | etcdutl accept-damage data

@@ -27,7 +27,7 @@ export function backup({ members, nowMs }: ClusterFacts): Observation[] {
     ...problems,
     ...upload(members).filter(({ severity }) => severity !== 'ok' || problems.length === 0),
     ...losses(uploader, nowMs),
-    ...heldTimelines(uploader, members, nowMs),
+    ...heldTimelines(uploader, members),
   ];
 }
 
@@ -139,7 +139,6 @@ function losses(uploader: MemberFacts, nowMs: number): Observation[] {
 function heldTimelines(
   { id: member, metrics, status }: MemberFacts,
   members: readonly MemberFacts[],
-  nowMs: number,
 ): Observation[] {
   const numberOf = (timeline = ''): number => Number(timeline.split('-')[1]);
   const ownNumber = numberOf(metrics?.active('etcd_backup_restorable_info')[0]?.timeline);
@@ -166,7 +165,7 @@ function heldTimelines(
       return { severity: 'warning', member, message, fix, commands };
     }
     const introduction = `The timeline does not expire; docs/operating/BACKUP.md describes how to release it if you left it on purpose. Only if the cluster should have that data instead of its current keys, restore it`;
-    const archive = { url: urlOf(url), timeline, timeMs: nowMs };
+    const archive = { url: urlOf(url), timeline };
     const later = held.find(
       ({ labels, value }) => numberOf(labels.timeline) > numberOf(timeline) && value > revision,
     );

@@ -36,7 +36,11 @@ export function stopCommand(member: MemberFacts): string {
 }
 
 export function moveAsideCommand(member: MemberFacts): string {
-  return onHostOf(member, `mv DATA_DIR DATA_DIR.${member.id}`);
+  return onHostOf(member, `mv DATA_DIR ${movedDirectory(member)}`);
+}
+
+export function movedDirectory({ id }: MemberFacts): string {
+  return `DATA_DIR.${id}`;
 }
 
 /** The client URLs of these members, as one word. A client uses TLS for all of its endpoints or for none. */

@@ -163,8 +163,8 @@ test('certificates do not pass if no member responded', () => {
   assert.deepEqual([findings(365), findings(-1)], [['info'], ['critical']]);
 });
 
-test('a forced new cluster is not suggested while any member has a leader', () => {
-  assert.doesNotMatch(JSON.stringify(problemsOf([DOWN, DOWN])), /force-new-cluster/);
+test('a recovery is not suggested while any member has a leader', () => {
+  assert.doesNotMatch(JSON.stringify(problemsOf([DOWN, DOWN])), /etcdutl recover/);
 });
 
 test("a learner's memory of the leader does not hide a lost quorum", () => {

@@ -7,7 +7,7 @@ import { diagnose } from './diagnose.js';
 import { collectHashes } from './hashes.js';
 import { Metrics } from './metrics-text.js';
 
-const DESTRUCTIVE = /member remove|force-new|compaction --|mv DATA_DIR|backup restore/;
+const DESTRUCTIVE = /member remove|compaction --|mv DATA_DIR|etcdutl recover/;
 const DOWN = { isUp: false };
 
 /** `damage` changes the hash from revision `damagedAt` on. */
@@ -163,8 +163,8 @@ etcd_backup_restorable_info{url="file:///b",timeline="v1-1-c1-ff"} 1\n`,
   });
 
 for (const [name, [survivors, facts, expected]] of Object.entries({
-  'the more recent survivor': [[survivor({ revision: 5 }), survivor()], {}, 'force b'],
-  'a hung WAL beside an equal survivor': [[survivor(HUNG), survivor()], {}, 'force b'],
+  'the more recent survivor': [[survivor({ revision: 5 }), survivor()], {}, 'b on b'],
+  'a hung WAL beside an equal survivor': [[survivor(HUNG), survivor()], {}, 'b on b'],
   'a hung WAL on the most recent survivor': [[survivor(HUNG), survivor({ revision: 5 })], {}, ''],
   'unreadable metrics on the most recent survivor': [
     [survivor({ text: null }), survivor({ revision: 5 })],
@@ -174,24 +174,28 @@ for (const [name, [survivors, facts, expected]] of Object.entries({
   'unreadable metrics beside an equal survivor': [
     [survivor({ text: null }), survivor()],
     {},
-    'force b',
+    'b on b',
   ],
   'unreadable metrics and an older archive': [[survivor({ text: null })], archiveAt(40), ''],
   'unreadable metrics and a newer archive': [
     [survivor({ text: null })],
     archiveAt(60),
-    'restore a',
+    'the backup on a',
   ],
-  'an older archive': [[survivor()], archiveAt(40), 'force a'],
-  'a newer archive': [[survivor()], archiveAt(60), 'restore a'],
-  'a newer archive in the metrics': [[reported(60)], {}, 'restore a'],
-  'an older archive in the metrics': [[reported(40)], {}, 'force a'],
+  'an older archive': [[survivor()], archiveAt(40), 'a on a'],
+  'a newer archive': [[survivor()], archiveAt(60), 'the backup on a'],
+  'a newer archive in the metrics': [[reported(60)], {}, 'the backup on a'],
+  'an older archive in the metrics': [[reported(40)], {}, 'a on a'],
   'a backup of unknown state': [[survivor({ text: 'etcd_backup_active 0\n' })], {}, ''],
   'an unreadable archive': [[survivor()], { archive: 'denied' }, ''],
   'a drill with a revision bump': [[survivor()], archiveAt(1e9, { appliedIndex: 5 }), ''],
   'another cluster': [[survivor()], archiveAt(60, { timeline: 'v1-1-c2-ff' }), ''],
   'survivors that differ': [[survivor(), survivor(BAD)], {}, ''],
-  'a Go learner': [[survivor({ revision: 5 }), survivor({ ...LEARNER, isEtcdTs: false })], {}, ''],
+  'a Go learner': [
+    [survivor({ revision: 5 }), survivor({ ...LEARNER, isEtcdTs: false })],
+    {},
+    'b on b',
+  ],
   'a corruption alarm': [
     [survivor({ status: { alarms: [{ memberId: 'a', type: 'CORRUPT' }] } })],
     {},
@@ -202,10 +206,10 @@ for (const [name, [survivors, facts, expected]] of Object.entries({
   test(`no quorum: ${name}`, async () => {
     const all = [...survivors, DOWN, DOWN, DOWN];
     const { recovery, commands } = await findingsOf(all, { clusterId: 'c1', ...facts });
-    assert.equal(
-      /(force|restore)\b.*# on member (\w)/.exec(commands)?.slice(1).join(' ') ?? '',
-      expected,
-    );
+    const source = /continue from (.*), which loses least/.exec(recovery.fix)?.[1];
+    const host = /etcdutl recover DATA_DIR.*# on member (\w)/.exec(commands)?.[1];
+    assert.equal(host === undefined ? '' : `${source} on ${host}`, expected);
+    if (host && facts.archive) assert.match(commands, /recover DATA_DIR.a \S+ --timeline/);
     if (expected === '') assert.match(recovery.fix, /^It is unknown/);
   });
 }

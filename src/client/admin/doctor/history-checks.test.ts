@@ -19,28 +19,23 @@ function commandsOf(ids, changes = {}) {
   }));
   const choices = splitHistories({ members }).filter(({ severity }) => severity === 'info');
   return choices.map(({ commands }) =>
-    ['--force-new-cluster', 'member remove', '--join'].find((word) =>
-      commands.join().includes(word),
-    ),
+    ['etcdutl recover', 'member remove', '--join'].find((word) => commands.join().includes(word)),
   );
 }
 
-test('a history whose quorum needs the other members is continued with a forced start', () => {
-  assert.deepEqual(commandsOf('abc'), ['member remove', '--force-new-cluster']);
-  assert.deepEqual(commandsOf('abcd'), ['member remove', '--force-new-cluster']);
-  assert.deepEqual(commandsOf('ab'), ['--force-new-cluster', '--force-new-cluster']);
+test('a history whose quorum needs the other members is continued with a recovery', () => {
+  assert.deepEqual(commandsOf('abc'), ['member remove', 'etcdutl recover']);
+  assert.deepEqual(commandsOf('abcd'), ['member remove', 'etcdutl recover']);
+  assert.deepEqual(commandsOf('ab'), ['etcdutl recover', 'etcdutl recover']);
 });
 
 test('learners do not count for that quorum', () => {
   const learner = { isLearner: true };
   assert.deepEqual(commandsOf('abc', { b: learner, c: learner }), [
-    '--force-new-cluster',
+    'etcdutl recover',
     'member remove',
   ]);
-  assert.deepEqual(commandsOf('abc', { b: learner }), [
-    '--force-new-cluster',
-    '--force-new-cluster',
-  ]);
+  assert.deepEqual(commandsOf('abc', { b: learner }), ['etcdutl recover', 'etcdutl recover']);
 });
 
 test('members that a history does not list do not count for its quorum', () => {
@@ -52,7 +47,7 @@ test('a voter that doctor does not reach counts for the history that has a leade
   assert.equal(commandsOf('abc', { b: unreached })[0], 'member remove');
 });
 
-test('a history without a leader is continued with a forced start, also if it has a majority', () => {
+test('a history without a leader is continued with a recovery, also if it has a majority', () => {
   const leaderless = { status: { hasLeader: false, committedIndex: 9, revision: 20 } };
-  assert.equal(commandsOf('abc', { a: leaderless, b: leaderless })[0], '--force-new-cluster');
+  assert.equal(commandsOf('abc', { a: leaderless, b: leaderless })[0], 'etcdutl recover');
 });

@@ -3,9 +3,15 @@
 // Neither a majority nor a revision proves which history the operator wants. So each one that has writes of
 // its own gets the commands that continue it, with what the others would lose.
 
-import { JOIN_CREDENTIALS, PLACEHOLDERS, replaceCommands, servingVoters } from './commands.js';
+import {
+  JOIN_CREDENTIALS,
+  movedDirectory,
+  PLACEHOLDERS,
+  replaceCommands,
+  servingVoters,
+} from './commands.js';
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
-import { CONDITION, forceSteps } from './recovery-checks.js';
+import { CONDITION, recoverSteps } from './recovery-checks.js';
 import { HISTORIES_SECTION, labelOf, namesOf } from './wording.js';
 
 /** The members of one history, the most recent first. */
@@ -102,9 +108,10 @@ function continuation(
   const condition = members.every(({ status }) => status)
     ? 'Continue'
     : `First start the missing members, and run doctor again. ${CONDITION}, continue`;
+  const steps = recoverSteps([...side, ...others], movedDirectory(side[0]));
   return {
-    fix: `${condition} from ${namesOf([side[0]])}. Drop --force-new-cluster after this start. ${loss}`,
-    commands: forceSteps([...side, ...others]).flatMap(({ commands }) => commands),
+    fix: `${condition} from ${namesOf([side[0]])}. ${loss}`,
+    commands: steps.flatMap(({ commands }) => commands),
   };
 }
 

@@ -3,9 +3,9 @@
 
 import { jsonTime } from '../../../wire/http-text.js';
 import {
-  initialClusterOf,
   JOIN_CREDENTIALS,
   moveAsideCommand,
+  movedDirectory,
   onHostOf,
   PLACEHOLDERS,
   peerUrlsOf,
@@ -26,7 +26,7 @@ import {
 } from './facts.js';
 import { namesOf, RECOVERY_PAGE, shellWord } from './wording.js';
 
-type Source = Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile' | 'timeMs'>;
+type Source = Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile'>;
 type Survivor = MemberFacts & { readonly status: MemberStatus };
 
 export const CONDITION =
@@ -36,9 +36,9 @@ const CONFIRMATION: Step = {
   commands: [],
 };
 /** The missing members' WALs may have acknowledged writes that no survivor has. */
-const LOSSLESS = `If a missing member has only a damaged database, first copy a survivor's, which loses nothing: see "Most members are damaged" in ${RECOVERY_PAGE}.`;
-/** Above any number of writes that watchers may have seen after the archive's end. */
-const REVISION_BUMP = 1_000_000_000;
+const OTHER_SOURCES =
+  "If a missing member's data directory is readable, even a damaged one, pass a copy to etcdutl recover too.";
+const BACKUP_HINT = ' If there is a backup, add its URL to etcdutl recover.';
 
 export function recovery(facts: ClusterFacts): Observation[] {
   const { members } = facts;
@@ -57,18 +57,15 @@ export function recovery(facts: ClusterFacts): Observation[] {
   const message = [
     ...survivors.map((one) => `Member ${namesOf([one])} has ${positionText(one.status)}.`),
     archiveText(archive),
-    ...(survivors.length > 0 ? [LOSSLESS] : []),
+    ...(survivors.length > 0 ? [OTHER_SOURCES] : []),
   ].join(' ');
   const doubt = doubtOf(facts, survivors, archive);
   if (doubt !== undefined) {
-    const fix = `It is unknown which copy loses least: ${doubt}. ${RECOVERY_PAGE} describes how to choose.`;
+    const fix = `It is unknown which copy loses least: ${doubt}. etcdutl recover compares stopped members' directories and backups; see ${RECOVERY_PAGE}.`;
     return [{ severity: 'info', message, fix }];
   }
-  const [best] = survivors;
-  const isArchiveAhead =
-    typeof archive === 'object' && archive.appliedIndex > best.status.committedIndex;
-  const advice = isArchiveAhead ? restore(survivors, archive) : force(survivors, archive);
-  return [{ severity: 'info', message, ...advice }];
+  const known = typeof archive === 'object' ? archive : undefined;
+  return [{ severity: 'info', message, ...advice(survivors, known) }];
 }
 
 /** A string says why the state of a configured backup is unknown. */
@@ -138,118 +135,77 @@ function doubtOf(
       return `timeline ${archive.timeline} is of another history; run etcdctl doctor with --backup-url and --timeline to select one`;
     if (archive.appliedIndex > best.status.committedIndex) return undefined;
   }
-  if (walLag === undefined)
-    return `the metrics of ${namesOf([best])} are unreadable, so its disk may lack its latest entries (see etcd_server_wal_lag_entries)`;
-  return best.isLearner && !best.isEtcdTs
-    ? `${namesOf([best])} is the most recent, but Go etcd cannot force a learner; restore its snapshot`
+  return walLag === undefined
+    ? `the metrics of ${namesOf([best])} are unreadable, so its disk may lack its latest entries (see etcd_server_wal_lag_entries)`
     : undefined;
 }
 
-function force(
+/** The backup is a source even if it is older, so that the new cluster continues it. */
+function advice(
   survivors: readonly Survivor[],
-  archive: ArchiveFacts | string | undefined,
+  archive: ArchiveFacts | undefined,
 ): Partial<Observation> {
   const [best] = survivors;
-  const known = typeof archive === 'object' ? archive : undefined;
-  let check = 'If there is a backup, first run etcdctl doctor with --backup-url. ';
-  if (known?.isReported)
-    check = `First run etcdctl doctor with --backup-url ${shellWord(known.url)}. `;
-  else if (known !== undefined) check = '';
-  const name = namesOf([best]);
-  const steps = forceSteps(survivors);
-  const comparison = {
-    text: 'If there is a backup, it may be newer: run etcdctl doctor with --backup-url, and follow its advice instead.',
-    commands: [
-      `etcdctl doctor --endpoints ${urlsOf(survivors)} --backup-url ${shellWord(known?.url ?? 'URL')}`,
-    ],
-  };
+  const isArchiveAhead = archive !== undefined && archive.appliedIndex > best.status.committedIndex;
+  const choice = isArchiveAhead ? 'the backup' : namesOf([best]);
+  const sources = [movedDirectory(best), ...(archive ? [archiveWords(archive)] : [])];
+  const hint = archive ? keyHint(archive) : BACKUP_HINT;
+  const steps = recoverSteps(survivors, sources.join(' '), hint);
   return {
     member: best.id,
-    fix: `${check}${CONDITION}, continue from ${name}, which loses least. Drop --force-new-cluster after this start. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    fix: `${CONDITION}, continue from ${choice}, which loses least.${hint} ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
     commands: steps.flatMap(({ commands }) => commands),
-    steps: [CONFIRMATION, ...(check ? [comparison] : []), ...steps],
+    steps: [CONFIRMATION, ...steps],
   };
 }
 
-/** Continues from the first of them. */
-export function forceSteps(survivors: readonly MemberFacts[]): Step[] {
-  const [best, ...others] = survivors;
-  const name = namesOf([best]);
-  return [
-    // Members that wait for the best one would elect a leader while it is down.
-    { text: 'Stop the surviving members.', commands: [...others, best].map(stopCommand) },
-    {
-      text: `Copy the data of member ${name}.`,
-      commands: [onHostOf(best, `cp -a DATA_DIR DATA_DIR.${best.id}.copy`)],
-    },
-    {
-      text: 'Delete the record of an earlier forced start, if there is one.',
-      commands: [onHostOf(best, 'rm -f DATA_DIR/member/forced')],
-    },
-    {
-      text: `Start member ${name} as a new cluster. Drop --force-new-cluster after this start.`,
-      commands: [onHostOf(best, 'etcd FLAGS --force-new-cluster')],
-    },
-    ...rejoinSteps(rejoinCommands(others, [best], urlsOf([best]))),
-  ];
-}
-
-function restore(survivors: readonly Survivor[], archive: ArchiveFacts): Partial<Observation> {
-  const advice = restoreAdvice(
-    `${CONDITION}, restore the backup, which loses least`,
-    survivors,
-    archive,
-  );
-  return { ...advice, steps: [CONFIRMATION, ...restoreSteps(survivors, archive)] };
-}
-
-function rejoinSteps(commands: readonly string[]): Step[] {
-  const text = `Add the other survivors again, without their data; ${JOIN_CREDENTIALS}.`;
-  return commands.length === 0 ? [] : [{ text, commands }];
-}
-
-/** Replaces the cluster of `survivors` with a restored one. Their data is only moved aside. */
+/** Replaces the cluster of `members` with one from the archive. Their data is only moved aside. */
 export function restoreAdvice(
   introduction: string,
-  survivors: readonly MemberFacts[],
+  members: readonly MemberFacts[],
   archive: Source,
 ): Pick<Observation, 'fix' | 'commands'> {
+  const votersFirst = [...members].sort((a, b) => Number(a.isLearner) - Number(b.isLearner));
+  const source = archiveWords(archive);
   return {
-    fix: `${introduction}. ${verificationText(archive)}. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
-    commands: restoreSteps(survivors, archive).flatMap(({ commands }) => commands),
+    fix: `${introduction}. Stop if it does not verify, unless the latest state can still be restored.${keyHint(archive)} ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
+    commands: [
+      onHostOf(votersFirst[0], `etcdutl backup verify ${source}`),
+      ...recoverSteps(votersFirst, source).flatMap(({ commands }) => commands),
+    ],
   };
 }
 
-function verificationText({ keyFile }: Source): string {
-  return `Stop if it does not verify, unless the latest state can still be restored${keyFile ? '' : '; an encrypted one needs --backup-key-file'}`;
+function archiveWords({ url, timeline, keyFile }: Source): string {
+  const key = keyFile ? ` --backup-key-file ${shellWord(keyFile)}` : '';
+  return `${shellWord(url)} --timeline ${shellWord(timeline)}${key}`;
 }
 
-function restoreSteps(survivors: readonly MemberFacts[], archive: Source): Step[] {
-  const first = survivors.find(({ isLearner }) => !isLearner) ?? survivors[0];
-  const others = survivors.filter((member) => member !== first);
+function keyHint({ keyFile }: Source): string {
+  return keyFile ? '' : ' An encrypted backup needs --backup-key-file.';
+}
+
+/** The new cluster begins on the first of them. */
+export function recoverSteps(members: readonly MemberFacts[], sources: string, hint = ''): Step[] {
+  const [first, ...others] = members;
   const named = { ...first, name: first.name || 'NAME' };
-  const key = archive.keyFile ? ` --backup-key-file ${shellWord(archive.keyFile)}` : '';
-  const source = `${shellWord(archive.url)} --timeline ${shellWord(archive.timeline)}${key}`;
-  const identity = [
+  const target = [
+    '--data-dir DATA_DIR',
     `--name ${shellWord(named.name)}`,
-    `--initial-cluster ${initialClusterOf([named])}`,
     `--initial-advertise-peer-urls ${shellWord(peerUrlsOf(first).join())}`,
-    // New IDs keep a returning member out.
-    `--initial-cluster-token restored-${Math.round(archive.timeMs)}`,
   ].join(' ');
-  const bump = `--bump-revision ${REVISION_BUMP} --mark-compacted`;
-  const restoration = `etcdutl backup restore ${source} --data-dir DATA_DIR ${identity} ${bump}`;
-  return [
+  const steps = [
+    // Members that wait for the first one would elect a leader while it is down.
+    { text: 'Stop the surviving members.', commands: [...others, first].map(stopCommand) },
     {
-      text: `Verify the backup. ${verificationText(archive)}.`,
-      commands: [onHostOf(first, `etcdutl backup verify ${source}`)],
+      text: `Move the old data aside, and write a new cluster.${hint}`,
+      commands: [moveAsideCommand(first), onHostOf(first, `etcdutl recover ${sources} ${target}`)],
     },
-    { text: 'Stop the surviving members.', commands: survivors.map(stopCommand) },
+    { text: 'If that succeeded, start the member.', commands: [onHostOf(first, 'etcd FLAGS')] },
     {
-      text: 'Move the old data aside, and restore the backup.',
-      commands: [moveAsideCommand(first), onHostOf(first, restoration)],
+      text: `Add the other survivors again, without their data; ${JOIN_CREDENTIALS}.`,
+      commands: rejoinCommands(others, [named], urlsOf([first])),
     },
-    { text: 'Start the restored member.', commands: [onHostOf(first, 'etcd FLAGS')] },
-    ...rejoinSteps(rejoinCommands(others, [named], urlsOf([first]))),
   ];
+  return steps.filter(({ commands }) => commands.length > 0);
 }

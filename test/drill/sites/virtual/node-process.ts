@@ -45,6 +45,7 @@ export function nodeProcessOf(owner: Owner): EventEmitter {
     },
     stdout: outputOf(owner, 'stdout'),
     stderr: outputOf(owner, 'stderr'),
+    getBuiltinModule: () => undefined,
     geteuid: () => 0,
     emitWarning: (message: string, type: string) =>
       owner.print('stderr', `(node:${pid}) ${type}: ${message}\n`),

@@ -13,6 +13,7 @@ import {
   type DiskVerdict,
   SimCrash,
 } from '../../../../src/sim/world/disk-faults.js';
+import { createPrng } from '../../../../src/host/prng.js';
 import type { SimBucket } from '../../../../src/sim/world/sim-bucket.js';
 import { SimHost } from '../../../../src/sim/world/sim-host.js';
 import { EventKind, type EventKindCode } from '../../../../src/sim/world/world.js';
@@ -200,7 +201,9 @@ export class VirtualProcess implements Process {
     const { fault } = this.options.launch;
     if (kind !== fault?.call || ++this.faultCalls !== fault.nth) return undefined;
     this.hasFaulted = true;
-    if (fault.effect === 'kill') return this.exit(exitCodeOf('SIGKILL'));
+    if (fault.effect === 'power-loss') this.options.volume.drive.crash(createPrng(fault.nth));
+    if (fault.effect === 'kill' || fault.effect === 'power-loss')
+      return this.exit(exitCodeOf('SIGKILL'));
     return { kind: 'error', code: fault.effect };
   }
 }

@@ -1,0 +1,112 @@
+// The output of `recover`.
+
+import { hex } from '../../base/units.js';
+import { shellWord } from '../../client/admin/doctor/wording.js';
+import type { Founding } from '../../cluster/founding.js';
+import { momentText } from '../../restore/history.js';
+import { doubtAbout } from '../../restore/recover/ranking.js';
+import type { AnySource, Recovered } from '../../restore/recover/recovered-database.js';
+import { findingLines } from './salvage.js';
+
+export interface NewCluster {
+  readonly founding: Founding;
+  readonly dataDir: string;
+  /** Empty for the default. */
+  readonly walDir: string;
+  readonly revision: number;
+  readonly backup: keyof typeof BACKUP_ADVICE;
+  readonly alarmCount: number;
+}
+
+const DAMAGE_LINES_MAX = 10;
+
+const BACKUP_ADVICE = {
+  continues: 'The backup continues in the same archive, as a new timeline.',
+  'no-archive':
+    'If the members have a --backup-url, give them a new one: the old archive was not a source, and accepts no uploads from this cluster.',
+  clone:
+    'Give the members a new --backup-url. No old member had this peer URL, so this cluster may be a clone, and the old archive accepts no uploads from it.',
+};
+
+export function sourceLines(source: AnySource): string[] {
+  const damage = source.damage.map(({ file, problem }) => `${file}: ${problem}`);
+  if (damage.length > DAMAGE_LINES_MAX)
+    damage.splice(DAMAGE_LINES_MAX, damage.length, 'and more, which etcdutl check lists');
+  return [
+    `${source.name}: ${kindText(source)}`,
+    `  history:  ${historyText(source)}`,
+    `  position: ${positionText(source)}`,
+    ...(damage.length > 0 ? damage : ['none found']).map((text) => `  damage:   ${text}`),
+  ];
+}
+
+function kindText(source: AnySource): string {
+  if (source.kind === 'archive') return `backup archive, timeline ${source.range.timeline.number}`;
+  if (source.kind === 'snapshot') return 'snapshot file';
+  const { memberId } = source.survey.log;
+  return memberId === undefined ? 'data directory' : `data directory of member ${hex(memberId)}`;
+}
+
+function historyText({ clusterId, history: { origin, terms } }: AnySource): string {
+  const first = terms.at(0);
+  const parts = [
+    clusterId && `cluster ${clusterId}`,
+    origin && (origin.revision === 0 ? 'bootstrapped' : `restored at revision ${origin.revision}`),
+    first && `first request ${first.crc.toString(16)} in term ${first.term}`,
+  ];
+  return parts.filter(Boolean).join(', ') || 'not recorded';
+}
+
+function positionText(source: AnySource): string {
+  const { last, database } = source;
+  const entry = `entry ${last.index}${last.term > 0 ? ` of term ${last.term}` : ''}`;
+  if (source.kind === 'archive') return `${entry}, ${momentText(source.range.last)}`;
+  if (database === undefined) return entry;
+  const tail = last.index > database.index ? ` at entry ${database.index}` : '';
+  return `${entry}, revision ${database.revision}${tail}`;
+}
+
+export function choiceLines(sources: readonly AnySource[], recovered: Recovered): string[] {
+  const { plan, report, doubts } = recovered;
+  const { database, log } = plan;
+  const choice = database === log ? log.name : `${database.name}, with the WAL of ${log.name}`;
+  const others = sources.flatMap((source) => doubtAbout(log, source) ?? []);
+  return [
+    '',
+    `loses least: ${choice}`,
+    ...(report === undefined ? [] : findingLines(report)),
+    ...[...doubts, ...others].map((doubt) => `unverified: ${doubt}`),
+    ...(report?.authentication === 'turned-off' ? [AUTH_OFF] : []),
+    `If the cluster acknowledged writes after entry ${log.last.index}, only other members or a newer backup have them.`,
+  ];
+}
+
+const AUTH_OFF = 'authentication: TURNED OFF; enable it before clients can reach the new cluster';
+
+export function startLines(cluster: NewCluster): string[] {
+  const { founding, dataDir, walDir, revision, backup, alarmCount } = cluster;
+  const [{ id, name, peerUrls }] = founding.members;
+  const flags = [
+    `--name ${shellWord(name)}`,
+    `--data-dir ${shellWord(dataDir)}`,
+    ...(walDir === '' ? [] : [`--wal-dir ${shellWord(walDir)}`]),
+    `--initial-advertise-peer-urls ${shellWord(peerUrls.join())}`,
+  ];
+  return [
+    '',
+    `wrote ${dataDir}: cluster ${hex(founding.clusterId)}, member ${hex(id)}, revision ${revision}`,
+    '',
+    "1. Give the directory to the server's user, and start the member. FLAGS are its other flags, without --read-replica:",
+    `     etcd ${flags.join(' ')} FLAGS`,
+    '2. Start each other member on an empty data directory, with --join in place of --initial-cluster:',
+    '     etcd --join CLIENT_URL_OF_THIS_MEMBER FLAGS',
+    '   With authentication, add --join-user or --join-certs-dir. For Go etcd, use etcdctl member add.',
+    '',
+    ...(alarmCount > 0 ? [ALARMS] : []),
+    BACKUP_ADVICE[backup],
+    'Unless this is a clone, keep the old members stopped: a majority of them would serve the old data.',
+  ];
+}
+
+const ALARMS =
+  "The old cluster's alarms are still active. After step 1, run etcdctl alarm list and etcdctl alarm disarm.";
