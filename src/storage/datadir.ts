@@ -48,12 +48,12 @@ export const MEMBER_ENTRIES = {
   },
   'backup-ancestry': {
     purpose: 'The backup timelines that this member continues',
-    writer: 'The member, and `backup restore`',
+    writer: 'The member, `backup restore` and `recover`',
     damage: 'Earlier timelines are kept.',
   },
   'backup-origin': {
     purpose: 'The cluster whose backup was restored',
-    writer: '`backup restore`',
+    writer: '`backup restore` and `recover`',
     damage: "The member does not write to that cluster's archive.",
   },
   origin: {

@@ -167,6 +167,35 @@ export class ApiServer {
     }
   }
 
+  /** Mirrors the names of the objects like an informer, which lists again only when its watch expires. */
+  mirror(names: Set<string>, signal: AbortSignal): void {
+    let last: string | undefined;
+    const follow = async (): Promise<void> => {
+      if (last === undefined) {
+        const listed = await this.list();
+        names.clear();
+        for (const name of listed.names.keys()) names.add(name);
+        last = listed.revision;
+      }
+      for await (const { type, object } of this.events(last, signal)) {
+        if (type === 'ADDED') names.add(object.metadata.name);
+        if (type === 'DELETED') names.delete(object.metadata.name);
+        if (type !== 'ERROR') last = object.metadata.resourceVersion;
+        else if (object.code === 410) last = undefined;
+      }
+    };
+    void repeat(follow, signal);
+  }
+
+  private async *events(revision: string, signal: AbortSignal) {
+    const path = `${CONFIG_MAPS}?watch=1&resourceVersion=${revision}`;
+    const options = { agent: undefined, rejectUnauthorized: false, signal };
+    const request = https.request({ ...this.target('GET', path), ...options });
+    const [response] = await once(request.on('error', () => undefined).end(), 'response');
+    for await (const line of createInterface(response))
+      if (response.statusCode === 200) yield JSON.parse(line);
+  }
+
   /**
    * Names that are told as added behind a revision, until the returned function is called.
    * The server ends a watch that falls behind, so it resumes after the last event, like client-go.
@@ -176,20 +205,17 @@ export class ApiServer {
     const { signal } = stopped;
     let last = revision;
     const follow = async (): Promise<void> => {
-      const path = `${CONFIG_MAPS}?watch=1&resourceVersion=${last}`;
-      const options = { agent: undefined, rejectUnauthorized: false, signal };
-      const request = https.request({ ...this.target('GET', path), ...options });
-      const [response] = await once(request.on('error', () => undefined).end(), 'response');
-      for await (const line of createInterface(response)) {
-        const event = JSON.parse(line) as { readonly type?: string; readonly object: ConfigMap };
+      for await (const event of this.events(last, signal)) {
         if (event.type !== 'ADDED') continue;
         added.add(event.object.metadata.name);
         last = event.object.metadata.resourceVersion;
       }
     };
-    void (async () => {
-      for (; !signal.aborted; await pause(50)) await follow().catch(() => undefined);
-    })();
+    void repeat(follow, signal);
     return () => stopped.abort();
   }
+}
+
+async function repeat(attempt: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  for (; !signal.aborted; await pause(50)) await attempt().catch(() => undefined);
 }

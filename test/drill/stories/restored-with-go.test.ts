@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findOracles } from '../../harness/oracles.js';
 import { realSite } from '../sites/real/real-site.js';
+import { collect, recoverOn } from './recoveries.js';
 import { assertServe, BUMP, restore, stoppedCluster } from './restores.js';
 import { play } from './stage.js';
 
@@ -23,5 +24,25 @@ test('Go etcd is accepted with equal data only', { skip: !findOracles() }, async
     for (const host of [a, go]) await restore(host, `new.db ${BUMP}`, hosts);
     for (const host of [a, go]) host.start();
     await assertServe(stage, [a, go], 'new');
+  });
+});
+
+test('Go etcd is recovered, and starts on the result', { skip: !findOracles() }, async () => {
+  await play(await realSite(['current', 'go']), async (stage) => {
+    const hosts = stage.hosts('abc');
+    const [a, b, c] = hosts;
+    for (const host of hosts) host.how = { release: 'go' };
+    await stage.bootstrap(hosts);
+    await a.run('etcdctl put key old');
+    await a.run('etcdctl snapshot save old.db');
+    await c.stop();
+    await b.run('etcdctl put key new');
+    await stage.stop([a, b]);
+    collect([b, c], a);
+    await stage.start([b, c]);
+    assert.match(await recoverOn(a, 'old.db c b'), /loses least: b\n/);
+    await b.run('etcdctl put key in-the-old-cluster');
+    assert.equal(await a.get('key'), 'new');
+    assert.equal((await a.members()).length, 1);
   });
 });

@@ -1,4 +1,5 @@
-// Measures `etcdutl salvage` on a large database with a zeroed page. Every key is distinct.
+// Measures `etcdutl salvage`, a restore and `recover` on a large database with a zeroed page.
+// Every key is distinct.
 // Usage: node dist/test/proof/damage/large-salvage.js GIB VALUE_BYTES
 
 import { spawnSync } from 'node:child_process';
@@ -51,8 +52,15 @@ try {
     const { maxRSS, userCPUTime, systemCPUTime } = process.resourceUsage();
     console.log({ peakMiB: maxRSS >> 10, cpuSeconds: (userCPUTime + systemCPUTime) / 1e6, seconds: process.uptime() });
   })`;
-  const args = [ETCDUTL, 'salvage', `--data-dir=${dataDir}`, join(folder, 'out.db')];
-  spawnSync(process.execPath, ['--import', usage, ...args], { stdio: 'inherit' });
+  const commands = [
+    'salvage --data-dir=data out.db',
+    'snapshot restore out.db --data-dir=restored',
+    'recover data --data-dir=recovered --name=a --initial-advertise-peer-urls=http://a:2380',
+  ];
+  for (const command of commands) {
+    const args = ['--import', usage, ETCDUTL, ...command.split(' ')];
+    spawnSync(process.execPath, args, { cwd: folder, stdio: 'inherit' });
+  }
 } finally {
   rmSync(folder, { recursive: true });
 }
