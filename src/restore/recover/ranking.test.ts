@@ -1,3 +1,5 @@
+// The choice among sources, on logs that are written as text.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { doubtAbout, planRecovery } from './ranking.js';

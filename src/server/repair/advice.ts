@@ -14,13 +14,12 @@ export function damageAdvice({ part }: Damage, member: MemberOptions, refusal?: 
     part === 'database'
       ? `. If only checksums fail, \`etcdutl accept-damage ${place}\` lets the member start on the damaged values`
       : '';
-  const copy = `If most members are damaged, stop a healthy one and copy its member/snap/db here, which loses nothing: see "Most members are damaged" in ${RECOVERY_PAGE}`;
   return [
     part === 'log' ? `The WAL in ${paths.walDir} is damaged` : `${paths.dbPath} is damaged`,
     refusal === undefined
       ? 'If the other members are healthy, start this one with --auto-repair'
       : `--auto-repair cannot proceed: ${refusal}. Correct that, and start again. Only if etcdctl doctor shows that the others have a quorum and equal data, you can instead move this directory aside and start with --join and --join-replace`,
-    ...(part === 'database' ? [copy] : []),
+    `If most members are damaged, pass all their directories and any backup to etcdutl recover: see "Recover from quorum loss" in ${RECOVERY_PAGE}`,
     `\`etcdutl check ${place}\` lists all damage`,
     `Without a healthy copy, restore a backup or run \`etcdutl salvage ${place} OUT.db\`${accept}`,
   ].join('. ');

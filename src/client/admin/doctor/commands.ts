@@ -55,7 +55,7 @@ export function peerUrlsOf({ peerUrls }: MemberFacts): readonly string[] {
   return peerUrls?.length ? peerUrls : ['PEER_URL'];
 }
 
-export function initialClusterOf(members: readonly MemberFacts[]): string {
+function initialClusterOf(members: readonly MemberFacts[]): string {
   const entries = members.flatMap((member) =>
     peerUrlsOf(member).map((url) => `${member.name || member.id}=${url}`),
   );

@@ -2,9 +2,9 @@
 // Afterwards the directory is whole, or no member starts on it and the same command succeeds.
 
 import assert from 'node:assert/strict';
-import { recoverLine } from '../drill/stories/recoveries.js';
-import { story } from '../drill/stories/stage.js';
-import { countFrom } from '../harness/run-settings.js';
+import { recoverLine } from './recoveries.js';
+import { story } from './stage.js';
+import { countFrom } from '../../harness/run-settings.js';
 
 const EFFECTS = ['power-loss', 'EIO', 'kill', 'ENOSPC'];
 const EFFECTS_PER_CALL = countFrom('EFFECTS_PER_CALL', 1, { deep: EFFECTS.length });
