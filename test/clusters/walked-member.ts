@@ -69,7 +69,8 @@ export class WalkedMember {
 
   connect(account?: object): Client {
     const endpoints = this.process.clientUrl;
-    const limits = { timeoutMs: PATIENCE_MS, connectTimeoutMs: PATIENCE_MS };
+    const keepalive = { intervalMs: 10_000, timeoutMs: PATIENCE_MS };
+    const limits = { timeoutMs: PATIENCE_MS, connectTimeoutMs: PATIENCE_MS, keepalive };
     return openClient(this.t, { endpoints, ...limits, ...(account && { account }) });
   }
 
