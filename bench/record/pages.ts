@@ -18,7 +18,11 @@ const HEADLINES: readonly (readonly [label: string, row: string, metric: string]
     '`kill -9` of the leader',
     'longest gap, ms',
   ],
-  ['Restart with 1,000,000 keys, s', 'Restart with 1,000,000 keys', 'time, s'],
+  [
+    'Restart with 1,000,000 keys after a graceful stop, s',
+    'Restart with 1,000,000 keys',
+    'time, s',
+  ],
   ['Memory (RSS) of an empty member, MiB', 'Start of an empty member', 'idle RSS, MiB'],
 ];
 
