@@ -27,6 +27,7 @@ import { localHostOf } from '../peer/peer-url.js';
 import { RaftHttp } from '../peer/raft-http.js';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { ExpiryMonitor, type MonitoredSide } from '../rpc/tls/expiry-monitor.js';
+import { removesAllPeers } from '../server/consensus/committed-removals.js';
 import { Server } from '../server/server.js';
 import { BackupError } from '../host/object-store.js';
 import { Backup } from '../server/backup/backup.js';
@@ -295,9 +296,9 @@ export class Member {
     this.backup =
       target && new Backup(server, target, backupMetrics(this.metrics.registry), this.raftHttp.ask);
     sampleState(this.metrics.registry, server);
-    // A member that has just been founded has nothing to compare.
+    // A member that has just been founded or forced has nothing to compare.
     const isChecked = options.featureGates.InitialCorruptCheck && booted.hasRunBefore;
-    if (!isChecked) this.join(server);
+    if (!isChecked || removesAllPeers(booted.removals, server.state.membership)) this.join(server);
     else {
       server.housekeeping.corruption.checkInitially((complaint) => {
         if (this.stopping) return;

@@ -13,6 +13,8 @@ import { HISTORY_HEADER, type PeerHost } from './ports.js';
 /** The oldest cluster that this version may be in (etcd: MinClusterVersion). */
 export const MIN_CLUSTER_VERSION = '3.0.0';
 
+export const PROCESS_HEADER = 'X-Etcd-Process';
+
 /** How long a stream may bring nothing, or take nothing, before it is given up. */
 export interface StreamSilence {
   readonly readMs: number;
@@ -21,6 +23,8 @@ export interface StreamSilence {
 
 export interface LocalMember {
   readonly host: PeerHost;
+  /** For PROCESS_HEADER: the member ID and the time of this start. */
+  readonly processName: string;
   readonly log: Logger;
   /** For failures that recur with every retry. */
   readonly throttledLog: ThrottledLog;
@@ -44,6 +48,7 @@ export function identityHeaders(local: LocalMember): HttpHeader[] {
     ['X-Server-Version', versionText(SERVER_VERSION)],
     ['X-Min-Cluster-Version', MIN_CLUSTER_VERSION],
     ['X-Etcd-Cluster-Id', hex(local.host.clusterId)],
+    [PROCESS_HEADER, local.processName],
   ];
   if (local.peerUrls.length > 0) headers.push(['X-Peerurls', local.peerUrls.join(',')]);
   return [...headers, ...historyHeaders(local)];

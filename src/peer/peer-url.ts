@@ -79,6 +79,10 @@ export class UrlPicker {
     return this.urls[this.at] ?? '';
   }
 
+  includes(url: string): boolean {
+    return this.urls.includes(url);
+  }
+
   /** True: they are others than before. */
   update(urls: readonly string[]): boolean {
     const sorted = [...urls].sort();

@@ -12,6 +12,7 @@ import { LINK_REPORT } from './link-report.js';
 import type { LocalMember } from './local-member.js';
 import { machineProbe } from './machine-probe.js';
 import { figuresOf, type PeerFigures } from './metrics.js';
+import { PeerProcess } from './peer-process.js';
 import { PeerStatus } from './peer-status.js';
 import { UrlPicker } from './peer-url.js';
 import { Pipeline } from './pipeline.js';
@@ -30,6 +31,7 @@ import { StreamWriter } from './stream-writer.js';
 export class Peer implements StreamPeer {
   readonly id: bigint;
   readonly urls: UrlPicker;
+  readonly identity: PeerProcess;
   readonly status: PeerStatus;
   readonly figures: PeerFigures;
   private readonly local: LocalMember;
@@ -46,6 +48,7 @@ export class Peer implements StreamPeer {
     this.local = local;
     this.id = address.id;
     this.urls = new UrlPicker(address.peerUrls);
+    this.identity = new PeerProcess(local, this.id, this.urls);
     this.figures = figuresOf(local.metrics, { local: local.host.localId, remote: address.id });
     this.status = new PeerStatus(address.id, local, this.figures);
     local.log.info('starting remote peer', { 'remote-peer-id': hex(address.id) });
@@ -133,6 +136,7 @@ export class Peer implements StreamPeer {
 
   stop(): void {
     this.prober.stop();
+    this.identity.stop();
     for (const reader of this.readers) reader.stop();
     for (const snapshot of this.snapshots) snapshot.cancel();
     this.appends.stop();

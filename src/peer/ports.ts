@@ -52,6 +52,9 @@ export interface SnapshotSource {
   release(): void;
 }
 
+/** The peer has accepted or rejected a stream that this member has dialed, or a request has its ID. */
+export type GreetingSource = 'stream' | 'rejection' | 'request';
+
 /** What a member does with what the others send. */
 export interface PeerHost {
   readonly localId: MemberId;
@@ -71,7 +74,12 @@ export interface PeerHost {
   /** The value of HISTORY_HEADER. */
   greeting?(): string | undefined;
   /** Receives that of a peer, before anything else of its request or stream. False refuses those. */
-  onGreeting?(id: MemberId, greeting: string | undefined, isStream: boolean, url?: string): boolean;
+  onGreeting?(
+    id: MemberId,
+    greeting: string | undefined,
+    source: GreetingSource,
+    url?: string,
+  ): boolean;
   /** No message may be sent to it. */
   blocks?(id: MemberId): boolean;
 }
@@ -106,6 +114,10 @@ export const HISTORY_HEADER = 'X-Etcd-History';
 
 /** The body of the 412 for a peer that `onGreeting` has refused. */
 export const OTHER_HISTORY = 'the two members have different histories';
+
+/** The body of the 412 for a process that runs beside the member whose ID it has. */
+export const SECOND_PROCESS =
+  'another process runs as this member at its peer URL, so this one may run on a copy of its data directory';
 
 export interface PeerAnswer {
   readonly status: number;

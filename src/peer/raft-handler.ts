@@ -26,11 +26,11 @@ import { jsonTime } from '../wire/http-text.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import { acceptsLinkReports } from './link-report.js';
-import { historyHeaders, type LocalMember } from './local-member.js';
+import { historyHeaders, type LocalMember, PROCESS_HEADER } from './local-member.js';
 import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { isPeerUrl } from './peer-url.js';
-import { HISTORY_HEADER, OTHER_HISTORY, type SnapshotTarget } from './ports.js';
+import { HISTORY_HEADER, OTHER_HISTORY, SECOND_PROCESS, type SnapshotTarget } from './ports.js';
 import { SNAPSHOTS_HEADER } from './prober.js';
 import { logRejectedRequest } from './rejection-log.js';
 import { type Refusal, SnapshotIntake } from './snapshot-intake.js';
@@ -67,7 +67,7 @@ export class RaftHandler {
 
   private answerProbe(exchange: HttpExchange): void {
     const now = jsonTime(this.local.clock.wallUs());
-    const headers: HttpHeader[] = [TEXT_TYPE];
+    const headers: HttpHeader[] = [TEXT_TYPE, ...this.processHeaders(exchange)];
     if (acceptsLinkReports(exchange)) headers.push([SNAPSHOTS_HEADER, String(this.intakes.size)]);
     exchange.respond(200, headers, utf8(`{"OK":true,"Now":"${now}"}\n`));
   }
@@ -139,7 +139,7 @@ export class RaftHandler {
     if (isOtherMethod(exchange, 'POST')) return false;
     const refusal = this.senderRefusal(exchange) ?? this.meetSender(exchange);
     if (refusal === undefined) return true;
-    if (refusal !== FOREIGN) logRejectedRequest(this.local, exchange, refusal.words);
+    if (!UNLOGGED.includes(refusal)) logRejectedRequest(this.local, exchange, refusal.words);
     this.answer(exchange, refusal);
     return false;
   }
@@ -168,12 +168,13 @@ export class RaftHandler {
     const headers = [
       version,
       this.clusterHeader(),
+      ...this.processHeaders(exchange),
       ...(isGreeted ? historyHeaders(this.local) : []),
     ];
     if (isOtherMethod(exchange, 'GET')) return;
     const refusal = this.senderRefusal(exchange) ?? this.streamRefusal(exchange);
     if (refusal !== undefined) {
-      if (refusal !== FOREIGN) logRejectedRequest(this.local, exchange, refusal.words);
+      if (!UNLOGGED.includes(refusal)) logRejectedRequest(this.local, exchange, refusal.words);
       refuse(exchange, refusal, headers);
       return;
     }
@@ -200,6 +201,10 @@ export class RaftHandler {
     return ['X-Etcd-Cluster-Id', hex(this.local.host.clusterId)];
   }
 
+  private processHeaders(exchange: HttpExchange): HttpHeader[] {
+    return processOf(exchange) === undefined ? [] : [[PROCESS_HEADER, this.local.processName]];
+  }
+
   /** In etcd's order: versions, then the cluster. */
   private senderRefusal(exchange: HttpExchange): Refusal | undefined {
     const server = parseVersion(exchange.header('x-server-version') ?? OLD_VERSION);
@@ -215,8 +220,12 @@ export class RaftHandler {
       return { status: 412, words: 'cluster ID mismatch' };
     const from = parseId(exchange.header('x-server-from') ?? '');
     if (from === undefined || host.isRemoved(from)) return undefined;
-    const url = exchange.header('x-peerurls')?.split(',').find(isPeerUrl);
-    if (host.onGreeting?.(from, greetingOf(exchange), false, url) !== false) return undefined;
+    const urls = exchange.header('x-peerurls')?.split(',') ?? [];
+    const sender = this.transport.peer(from)?.identity.identify(processOf(exchange), urls);
+    if (sender === 'copy') return COPY;
+    if (sender === 'unverified') return UNVERIFIED;
+    const url = urls.find(isPeerUrl);
+    if (host.onGreeting?.(from, greetingOf(exchange), 'request', url) !== false) return undefined;
     // The host reports a conflict with the member itself.
     if (!host.blocks?.(from)) logRejectedRequest(this.local, exchange, OTHER_HISTORY);
     return FOREIGN;
@@ -235,6 +244,9 @@ export class RaftHandler {
 }
 
 const FOREIGN: Refusal = { status: 412, words: OTHER_HISTORY };
+const COPY: Refusal = { status: 412, words: SECOND_PROCESS };
+const UNVERIFIED: Refusal = { status: 503, words: 'the peer URL of the sender is being dialed' };
+const UNLOGGED: readonly Refusal[] = [FOREIGN, UNVERIFIED];
 const READING: Refusal = { status: 400, words: 'error reading raft message' };
 const UNMARSHALLING: Refusal = { status: 400, words: 'error unmarshalling raft message' };
 const PROCESSING: Refusal = { status: 500, words: 'error processing raft message' };
@@ -250,6 +262,10 @@ function streamOf(path: string): {
 
 function greetingOf(exchange: HttpExchange): string | undefined {
   return exchange.header(HISTORY_HEADER.toLowerCase());
+}
+
+function processOf(exchange: HttpExchange): string | undefined {
+  return exchange.header(PROCESS_HEADER.toLowerCase());
 }
 
 function parseId(text: string): MemberId | undefined {

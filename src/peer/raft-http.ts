@@ -7,6 +7,7 @@
 import type { Logger } from '../base/log.js';
 import { HTTP1_IDLE_CONNECTIONS_MAX } from '../base/limits.js';
 import { ThrottledLog } from '../base/throttled-log.js';
+import { hex } from '../base/units.js';
 import type { Host } from '../host/host.js';
 import { HttpClient, type HttpClientOptions } from '../rpc/http/http-client.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
@@ -62,6 +63,7 @@ export class RaftHttp {
     const throttledLog = new ThrottledLog(log, clock);
     const local = {
       host,
+      processName: `${hex(host.localId)} ${clock.wallUs()}`,
       log,
       throttledLog,
       metrics,

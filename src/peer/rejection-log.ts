@@ -7,7 +7,7 @@ import { SERVER_VERSION, versionText } from '../base/version.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { hostAndPort } from '../wire/ip-address.js';
 import { type LocalMember, MIN_CLUSTER_VERSION } from './local-member.js';
-import { OTHER_HISTORY } from './ports.js';
+import { OTHER_HISTORY, SECOND_PROCESS } from './ports.js';
 
 export interface Rejection {
   readonly request: 'stream' | 'post';
@@ -34,6 +34,7 @@ const RECEIVER_MESSAGES = new Map([
   ['error reading raft message', 'failed to read Raft message'],
   ['error unmarshalling raft message', 'failed to unmarshal Raft message'],
   [OTHER_HISTORY, "rejected a second process that has a connected member's ID and another history"],
+  [SECOND_PROCESS, "rejected a second process that has a member's ID"],
 ]);
 
 const SENDER_MESSAGES = {

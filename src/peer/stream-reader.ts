@@ -17,8 +17,9 @@ import { afterSilence } from '../host/silence-timer.js';
 import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Http1Headers } from '../wire/http1.js';
 import { FEATURES_HEADER } from './link-report.js';
-import { identityHeaders, type LocalMember } from './local-member.js';
+import { identityHeaders, type LocalMember, PROCESS_HEADER } from './local-member.js';
 import type { PeerFigures } from './metrics.js';
+import type { PeerProcess } from './peer-process.js';
 import type { PeerStatus } from './peer-status.js';
 import { placeOf, type UrlPicker } from './peer-url.js';
 import { HISTORY_HEADER, OTHER_HISTORY } from './ports.js';
@@ -33,6 +34,7 @@ export interface RemoteMember {
 }
 
 export interface StreamPeer extends RemoteMember {
+  readonly identity: PeerProcess;
   /** A stream in either direction has opened or closed, or a dial has failed. */
   onStreamChange(): void;
   /** Its message stream has delivered nothing for the read timeout. */
@@ -191,12 +193,13 @@ class Dialled implements HttpStreamEvents {
     this.heardAtUs = this.local.clock.monotonicUs();
     this.status = status;
     this.clusterId = headers.get('x-etcd-cluster-id');
+    if (!this.isReplaced) this.reportProcess(headers.get(PROCESS_HEADER.toLowerCase()));
     const { host } = this.local;
     const greeting = headers.get(HISTORY_HEADER.toLowerCase());
     const isMet =
       status === 200 || (greeting !== undefined && this.clusterId === hex(host.clusterId));
-    const isRefused =
-      isMet && host.onGreeting?.(this.remote.id, greeting, status === 200) === false;
+    const source = status === 200 ? 'stream' : 'rejection';
+    const isRefused = isMet && host.onGreeting?.(this.remote.id, greeting, source) === false;
     if (status !== 200 || this.isOver) return;
     const version = parseVersion(headers.get('x-server-version') ?? '2.0.0');
     if (version === undefined || compareVersions(version, MIN_PEER_VERSION) < 0) {
@@ -264,8 +267,13 @@ class Dialled implements HttpStreamEvents {
     if (!this.isReplaced) this.reportLoss(reason, state);
   }
 
+  private reportProcess(name: string | undefined): void {
+    if (this.kind.name === 'message') this.remote.identity.onDialed(name);
+  }
+
   private reportLoss(reason: string | undefined, state: StreamState): void {
     const { remote, kind, local } = this;
+    if (this.status === 0) this.reportProcess(undefined);
     if (this.status === 200) {
       const error = reason ?? 'EOF';
       const fields = { ...this.fields(), error };

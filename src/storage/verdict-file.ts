@@ -13,6 +13,9 @@ import { readSmallFile, replaceSmallFile, writeMarkerFile } from './small-file.j
 
 type Paths = Pick<DataDirPaths, 'memberDir'>;
 
+/** A verdict with this advice does not refuse a start that follows it. Stored files have the text, so it must not change. */
+export const FORCE_ENDS_VERDICT = 'start this copy with --force-new-cluster';
+
 /** Why the member must not start, or undefined if it may. Changes nothing. Throws DiskError. */
 export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
   const path = verdictPath(paths);

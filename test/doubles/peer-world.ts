@@ -64,11 +64,11 @@ export class PeerMember implements PeerHost {
   private readonly scheme: 'http' | 'https';
   private port: Port | undefined;
 
-  constructor(world: PeerWorld, id: bigint, scheme: 'http' | 'https') {
+  constructor(world: PeerWorld, id: bigint, scheme: 'http' | 'https', name = `m${id}`) {
     const { time, network } = world;
     this.localId = id;
     this.scheme = scheme;
-    this.name = `m${id}`;
+    this.name = name;
     const clock = {
       monotonicUs: () => time.monotonicUs(),
       wallUs: () => time.wallUs() + this.wallAheadUs,

@@ -25,11 +25,10 @@ import type { Backend } from '../../storage/backend/backend.js';
 import {
   type DataDirPaths,
   dataDirPaths,
-  entryPath,
   inspectDataDir,
   prepareDataDir,
 } from '../../storage/datadir.js';
-import { BOOTSTRAPPED, type Origin } from '../../storage/bolt/history-stamp.js';
+import { BOOTSTRAPPED } from '../../storage/bolt/history-stamp.js';
 import { DataDamage } from '../../storage/data-damage.js';
 import { walObserver } from '../../storage/metrics.js';
 import { createWal, openWal, type Wal, type WalOptions } from '../../storage/wal/wal.js';
@@ -37,14 +36,14 @@ import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { newConfState, newSnapshot, newSnapshotMetadata } from '../../wire/gen/raftpb.js';
 import { checkWithoutWal } from '../examination/directory-checks.js';
 import { type Examination, examine } from '../examination/examine.js';
-import { hasData, isJustRestored } from '../examination/database-match.js';
 import { type Decision, decide, type Finding, type Findings } from '../examination/findings.js';
 import { heal } from './healing.js';
 import { bootstrap } from './bootstrap.js';
 import type { BootstrapPorts } from './join.js';
 import { examineForce, recordForceFlag } from './force-guard.js';
 import { type ForcedLog, forceNewCluster, membersAfter } from './force-new-cluster.js';
-import { storedFingerprint, takeFingerprint } from '../origin/fingerprint.js';
+import { type CommittedRemovals, committedRemovals } from '../consensus/committed-removals.js';
+import { findOrigin, type OriginStep, storeOrigin } from '../origin/database-origin.js';
 import { LOADING } from '../origin/peer-report.js';
 import { defragmentIfWorth } from '../maintenance/defragment.js';
 import { electionTicks } from '../../config/member-options.js';
@@ -88,6 +87,7 @@ export interface Booted {
   readonly hasRunBefore: boolean;
   /** Members that the log may not have told of yet: whom a new member talks to at first. */
   readonly expectedMembers: readonly MemberRecord[];
+  readonly removals?: CommittedRemovals | undefined;
   readonly tokens: Tokens;
   readonly metrics: MemberMetrics;
 }
@@ -142,6 +142,7 @@ class Boot {
       ...{ host, log, member, paths: this.paths },
       database: { ...databaseOptions(member, log, metrics.storage), onFatal },
       checksRestore: member.checksRestore,
+      forceNewCluster: member.forceNewCluster,
       // A forced cluster needs every entry that the database lacks.
       entriesBytesMax: member.forceNewCluster ? undefined : member.raftLogBytes,
     };
@@ -314,10 +315,10 @@ class Boot {
       if (typeof forced === 'string') this.refuse(forced, { kind: 'unsafe-force' });
       else {
         this.prepare(replay);
-        this.storeOrigin(opened, () => this.resume(opened, replay, { founding, forced }));
+        this.run(storeOrigin, opened, () => this.resume(opened, replay, { founding, forced }));
       }
     };
-    this.findOrigin(opened, () => {
+    this.run(findOrigin, opened, () => {
       if (founding === undefined && member.forceNewCluster)
         this.decideForce(opened, replay, resume);
       else resume(false);
@@ -338,37 +339,9 @@ class Boot {
     });
   }
 
-  /** Nothing is written. */
-  private findOrigin(opened: Opened, next: () => void): void {
-    const { host, log, member } = this.options;
-    const { backend } = opened;
-    const { origin, last } = backend.history();
-    const begin = (found: Origin | undefined): void => {
-      backend.beginHistory(found);
-      this.guarded(next);
-    };
-    // Restores that the operator has let serve together must not be kept apart when the flag is removed.
-    if (!member.checksRestore && origin?.digest)
-      backend.beginHistory({ ...origin, digest: 0 }, backend.history());
-    if (origin !== undefined || last !== undefined || !member.checksRestore) next();
-    else if (isJustRestored(opened)) {
-      log.info('hashing the restored data to compare it with the other members');
-      this.opening = takeFingerprint(host, opened, begin);
-    } else if (hasData(opened)) begin(storedFingerprint(host.disk, this.paths));
-    else begin(backend.consistentTerm() === 1 ? BOOTSTRAPPED : undefined);
-  }
-
-  /** Before the log grows, so that a restored database without an origin is known to be unused. */
-  private storeOrigin(opened: Opened, next: () => void): void {
-    const { disk } = this.options.host;
-    const outdated = entryPath(this.paths, 'origin');
-    if (!isJustRestored(opened)) {
-      next();
-      return;
-    }
-    if (disk.stat(outdated) !== undefined) disk.removeNow(outdated);
-    this.opening = { cancel: () => opened.backend.abandon() };
-    opened.backend.commitStamp(() => this.guarded(next));
+  private run(step: OriginStep, opened: Opened, next: () => void): void {
+    this.opening = step({ ...this.options, paths: this.paths }, opened, () => this.guarded(next));
+    if (this.opening === undefined) next();
   }
 
   private resume(
@@ -415,6 +388,10 @@ class Boot {
         clusterId: replay.clusterId,
         ...{ snapshotIndex: snapshot.index, hasRunBefore: true },
         expectedMembers: founding?.members ?? [],
+        removals: committedRemovals(entries, {
+          applied: backend.consistentIndex(),
+          committed: hardState.commit,
+        }),
       });
     if (forced === undefined) finish();
     else wal.append({ entries: forced.added, hardState, snapshot: undefined }, finish);

@@ -30,6 +30,10 @@ export function heal(
     log.info('recovered v3 backend from snapshot', { 'snapshot-index': replay.snapshot.index });
     return;
   }
+  if (finding.kind === 'forced-copy') {
+    removeVerdict(host.disk, paths);
+    return;
+  }
   if (finding.kind === 'stale-verdict') removeVerdict(host.disk, paths);
   log.warn('recovered from the files of this member; check the disk', { reason: finding.evidence });
 }

@@ -6,7 +6,18 @@ import { loggerTo } from '../../base/log.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { PeerAddress } from '../../peer/ports.js';
-import { type Message, MessageType, newEntry, newMessage } from '../../wire/gen/raftpb.js';
+import {
+  ConfChangeType,
+  encodeConfChange,
+  EntryType,
+  type Message,
+  MessageType,
+  newConfChange,
+  newEntry,
+  newMessage,
+} from '../../wire/gen/raftpb.js';
+import { membershipOf } from '../../../test/doubles/scripted-peers.js';
+import { committedRemovals, removesAllPeers } from './committed-removals.js';
 import { Peers, type PeersPorts } from './peers.js';
 import { connectNobody } from '../../sim/world/no-peers.js';
 
@@ -15,7 +26,7 @@ function peersWith(membership: Partial<Membership>, ports: Partial<PeersPorts>):
     log: loggerTo(() => undefined),
     membership: () => membership as Membership,
     expectedMembers: [],
-    admission: { admits: () => true } as never,
+    admission: { admits: () => true, blocks: () => false } as never,
     connect: () => connectNobody(),
     receive: () => undefined,
     receiveSnapshot: () => '',
@@ -67,4 +78,32 @@ test('what a removed member has asked for is dropped, and who passes it on is no
   assert.deepEqual(received, []);
   assert.equal(from(2n, prop), undefined);
   assert.equal(received.length, 1);
+});
+
+test('a member whose removal is committed is not contacted, unless the removal is rejected', () => {
+  const { removeNode, updateNode } = ConfChangeType;
+  // Entry N concerns member N.
+  const entries = [2, 3, 4, 5, 6].map((index) => {
+    const change = { type: index === 3 ? updateNode : removeNode, nodeId: BigInt(index) };
+    const type = index === 4 ? EntryType.normal : EntryType.confChange;
+    return newEntry({ index, type, data: encodeConfChange(newConfChange(change)) });
+  });
+  assert.equal(committedRemovals(entries, { applied: 2, committed: 4 }), undefined);
+  const removals = committedRemovals(entries, { applied: 2, committed: 5 });
+  const isAlone = (members) => removesAllPeers(removals, membershipOf(members));
+  assert.deepEqual(['1 5', '1 2 5'].map(isAlone), [true, false]);
+  assert.equal(removesAllPeers(undefined, membershipOf('1')), false);
+
+  const dialed = [];
+  const setPeers = (addresses) => dialed.push(addresses.map(({ id }) => id).join(' '));
+  const peers = peersWith(membershipOf('1 2 3 4 5 6'), { removals, connect: () => ({ setPeers }) });
+  const message = newMessage({ type: MessageType.heartbeat, from: 5n, to: 1n, term: 1 });
+  const refusals = () =>
+    [peers.blocks(5n), peers.receive(message), peers.receiveSnapshot(message)].map(Boolean);
+  peers.update();
+  peers.onApplied(4);
+  assert.deepEqual(refusals(), [true, true, true]);
+  peers.onApplied(5);
+  assert.deepEqual(refusals(), [false, false, false]);
+  assert.deepEqual(dialed, ['2 3 4 6', '2 3 4 5 6']);
 });

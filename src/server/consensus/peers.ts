@@ -6,18 +6,22 @@
 // here the member stays where it was.
 
 import type { Logger } from '../../base/log.js';
-import { type ClusterId, hex, type MemberId } from '../../base/units.js';
+import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import type { Membership } from '../../cluster/membership.js';
 import { canonicalUrls } from '../../cluster/peer-urls.js';
-import type { PeerHost, PeerTransport, SnapshotTarget } from '../../peer/ports.js';
+import type { GreetingSource, PeerHost, PeerTransport, SnapshotTarget } from '../../peer/ports.js';
 import { mayBePassedOn, peerMessageComplaint } from '../../raft/raft.js';
 import type { Message } from '../../wire/gen/raftpb.js';
+import type { CommittedRemovals } from './committed-removals.js';
+
+const REMOVED_SENDER = 'the sender was removed from the cluster';
 
 export interface PeersPorts {
   readonly log: Logger;
   readonly membership: () => Membership;
   readonly expectedMembers: readonly MemberRecord[];
+  readonly removals?: CommittedRemovals | undefined;
   readonly connect: (host: PeerHost) => PeerTransport;
   readonly receive: (message: Message) => void;
   readonly receiveSnapshot: (message: Message) => SnapshotTarget | string;
@@ -41,9 +45,11 @@ export class Peers implements PeerHost {
   private readonly expected: Map<MemberId, MemberRecord>;
   /** The last URLs of each that are some. */
   private goodUrls = new Map<MemberId, readonly string[]>();
+  private removals: CommittedRemovals | undefined;
 
   constructor(ports: PeersPorts) {
     this.ports = ports;
+    this.removals = ports.removals;
     const { localId, clusterId } = ports.membership();
     this.localId = localId;
     this.clusterId = clusterId;
@@ -64,13 +70,25 @@ export class Peers implements PeerHost {
       if (membership.member(id) !== undefined || membership.isRemoved(id)) this.expected.delete(id);
     }
     const members = [...membership.members(), ...this.expected.values()];
-    const others = members.filter(({ id }) => id !== this.localId && id !== without);
+    const others = members.filter(
+      ({ id }) => id !== this.localId && id !== without && !this.isLeaving(id),
+    );
     const addresses = others.map(({ id, peerUrls }) => ({
       id,
       peerUrls: this.urlsOf(id, peerUrls),
     }));
     this.goodUrls = new Map(addresses.map(({ id, peerUrls }) => [id, peerUrls]));
     this.transport.setPeers(addresses);
+  }
+
+  onApplied(index: Index): void {
+    if (this.removals === undefined || index < this.removals.lastIndex) return;
+    this.removals = undefined;
+    this.update();
+  }
+
+  private isLeaving(id: MemberId): boolean {
+    return this.removals?.ids.has(id) === true;
   }
 
   private urlsOf(id: MemberId, peerUrls: readonly string[]): readonly string[] {
@@ -83,10 +101,10 @@ export class Peers implements PeerHost {
   }
 
   receive(message: Message): string | undefined {
-    if (this.isRemoved(message.from)) {
+    if (this.isRemoved(message.from) || this.isLeaving(message.from)) {
       // What it has asked for may come from a member in good standing, which led before: nobody
       // waits for it any more, and the connection is worth keeping.
-      return mayBePassedOn(message) ? undefined : 'the sender was removed from the cluster';
+      return mayBePassedOn(message) ? undefined : REMOVED_SENDER;
     }
     const complaint = peerMessageComplaint(message, this.localId);
     // The leader of another history may know another ID at this URL, so such a message counts too.
@@ -97,6 +115,7 @@ export class Peers implements PeerHost {
   }
 
   receiveSnapshot(message: Message): SnapshotTarget | string {
+    if (this.isLeaving(message.from)) return REMOVED_SENDER;
     if (!this.ports.admission.admits(message)) return 'the sender may have another history';
     return this.ports.receiveSnapshot(message);
   }
@@ -105,12 +124,17 @@ export class Peers implements PeerHost {
     return this.ports.admission.greeting();
   }
 
-  onGreeting(id: MemberId, greeting: string | undefined, isStream: boolean, url?: string): boolean {
-    return this.ports.admission.onGreeting(id, greeting, isStream, url);
+  onGreeting(
+    id: MemberId,
+    greeting: string | undefined,
+    source: GreetingSource,
+    url?: string,
+  ): boolean {
+    return this.ports.admission.onGreeting(id, greeting, source, url);
   }
 
   blocks(id: MemberId): boolean {
-    return this.ports.admission.blocks(id);
+    return this.isLeaving(id) || this.ports.admission.blocks(id);
   }
 
   reportUnreachable(id: MemberId): void {

@@ -21,7 +21,12 @@ import {
   readStamps,
   readWitnesses,
 } from '../../storage/log-reach.js';
-import { checkVerdict, readDamageVerdict, verdictPath } from '../../storage/verdict-file.js';
+import {
+  checkVerdict,
+  FORCE_ENDS_VERDICT,
+  readDamageVerdict,
+  verdictPath,
+} from '../../storage/verdict-file.js';
 import { replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
 import {
   type Opened,
@@ -55,6 +60,7 @@ export interface ExaminePorts extends CheckContext {
   readonly entriesBytesMax?: number | undefined;
   /** False with --restore-check=false. */
   readonly checksRestore?: boolean;
+  readonly forceNewCluster?: boolean;
 }
 
 export interface Examination extends Findings {
@@ -163,6 +169,10 @@ class Reading implements Examination {
     const evidence = checkVerdict(host.disk, paths);
     if (evidence === undefined) return true;
     const file = verdictPath(paths);
+    if (this.ports.forceNewCluster && evidence.includes(FORCE_ENDS_VERDICT)) {
+      this.findings.push({ kind: 'forced-copy', file, evidence });
+      return true;
+    }
     this.verdict = readDamageVerdict(host.disk, paths);
     if (this.verdict === undefined) this.end({ kind: 'stopped', file, evidence });
     else this.findings.push({ kind: 'verdict', part: this.verdict.part, file, evidence });

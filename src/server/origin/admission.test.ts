@@ -25,6 +25,7 @@ const RESTORED = 'origin:10';
 
 class Member extends ScriptedPeers {
   connected = new Set();
+  dialed = new Set();
   reconnected = [];
   errors = [];
   metrics = newMemberMetrics().server;
@@ -57,7 +58,10 @@ class Member extends ScriptedPeers {
       ...{ ...this.ports, options: this.ports.member, raft: this.raft, metrics: this.metrics },
       state: () => state,
       read: (answer) => answer(undefined),
-      isConnected: (id) => this.connected.has(id),
+      transport: () => ({
+        activeSinceUs: (id) => (this.connected.has(id) ? 1 : undefined),
+        heardUs: (id) => (this.connected.has(id) && this.dialed.has(id) ? 1 : undefined),
+      }),
       reconnect: (id) => this.reconnected.push(id),
       onFatal: (error) => this.errors.push(error.message),
     });
@@ -70,9 +74,10 @@ class Member extends ScriptedPeers {
   }
 
   /** Without a history, the peer is Go etcd. */
-  greet(id, history, fields, isStream = true) {
+  greet(id, history, fields, source = 'stream') {
     const greeting = history === undefined ? undefined : standingText(standingOf(history, fields));
-    const isAdmitted = this.admission.onGreeting(BigInt(id), greeting, isStream);
+    const isAdmitted = this.admission.onGreeting(BigInt(id), greeting, source);
+    if (source === 'stream') this.dialed.add(BigInt(id));
     if (isAdmitted) this.connected.add(BigInt(id));
     else this.connected.delete(BigInt(id));
     return isAdmitted;
@@ -118,7 +123,8 @@ test('a conflict keeps one pair apart, is reported once, and ends when the peer 
     (lead) => Object.assign(member.raft, { lead }) && member.admission.isCutOff(),
   );
   assert.deepEqual(cutOff, [true, true, false]);
-  assert.equal(member.greet(2, SERVED, {}, false), true);
+  assert.deepEqual([member.greet(2, SERVED, {}, 'request'), member.blocks(2)], [false, true]);
+  assert.equal(member.greet(2, SERVED), true);
   assert.deepEqual(
     [member.blocks(2), member.admits(heartbeat), member.gauges('2')],
     [false, true, [0, 0]],
@@ -167,7 +173,7 @@ test('a proof from a message holds until the peer is dialed again', () => {
   const member = new Member(SERVED);
   member.greet(2);
   assert.equal(member.admits(app, { term: 3, index: 20, logTerm: 3 }), false);
-  member.greet(2, undefined, {}, false);
+  member.greet(2, undefined, {}, 'request');
   assert.deepEqual([member.run(9000).blocks(2), member.errors], [true, []]);
   member.greet(2);
   assert.equal(member.blocks(2), false);
@@ -434,7 +440,7 @@ test('a second process with the ID of a connected member is refused, and that me
   member.raft.role = 'StateLeader';
   member.greet(2, SERVED);
   const foreign = standingText(standingOf(RESTORED, { role: 'leader' }));
-  const dials = () => member.admission.onGreeting(2n, foreign, false);
+  const dials = () => member.admission.onGreeting(2n, foreign, 'request');
   assert.deepEqual(
     [dials(), member.blocks(2), member.lines, member.errors],
     [false, false, [], []],
@@ -477,4 +483,34 @@ test('a conflict has a leader if the peer says so, or if a message of its leader
     (member) => member.admits(app, { term: 3, index: 20, logTerm: 3 }),
   ].map(isLed);
   assert.deepEqual(results, [false, false, true, true]);
+});
+
+test('a voter that has not responded is awaited for one election timeout', () => {
+  const member = new Member('origin:0', '1r 2r');
+  assert.equal(member.run(900).admission.isWaiting(), true);
+  assert.equal(member.run(100).admission.isWaiting(), false);
+  const answered = new Member('origin:0', '1r 2r', { peers: { 2: goPeer('1r 2r') } });
+  assert.equal(answered.run(100).admission.isWaiting(), false);
+});
+
+test('lost entries at another address are reported as those of a copy', () => {
+  for (const [members, host, advice] of [
+    ['1 2', '10.0.0.1', /being reverted/],
+    ['2 3', '10.0.0.9', /being reverted/],
+    ['1 2', '10.0.0.9', /member at http:..10.0.0.1:2380 .* may be a copy/],
+  ]) {
+    const member = new Member(SERVED, members, { advertisePeerUrls: [`http://${host}:2380`] });
+    member.admits(heartbeat, { commit: 21 });
+    assert.match(member.errors.join(), advice);
+  }
+});
+
+test('a conflict from the survey ends when the peer has the restored data', () => {
+  const member = new Member(RESTORED, '1r 2r', { peers: { 2: goPeer('1r 2r', { hash: 1 }) } });
+  assert.equal(member.run(300).admission.obstacles().length, 1);
+  member.peers[2] = goPeer('1r 2r');
+  assert.equal(member.run(300).blocks(2), false);
+  const proven = new Member(RESTORED, '1r 2r', { peers: member.peers });
+  proven.admission.onOlderSnapshot(2n, 4);
+  assert.equal(proven.run(300).blocks(2), true);
 });

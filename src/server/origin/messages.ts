@@ -1,13 +1,15 @@
 // What members of different histories say to the operator.
 
 import { HISTORIES_SECTION } from '../../client/admin/doctor/wording.js';
+import { FORCE_ENDS_VERDICT } from '../../storage/verdict-file.js';
 
 const CHOICE = `Run etcdctl doctor with the endpoints of all members, or ${HISTORIES_SECTION}`;
 
 export const CONFLICT = 'a peer has another history, so no Raft messages are exchanged with it';
+export const CONFLICT_ENDED = 'a peer of another history has stopped or changed';
 export const CONFLICT_HINT = `No data was changed. ${CHOICE}`;
 export const WAITING = 'not electing a leader, because a peer may have newer data';
-export const WAITING_HINT = `To keep the data of that peer, first stop the waiting members, and then continue from it with --force-new-cluster. To give up its writes, stop it, also if it is a read replica. ${CHOICE}`;
+export const WAITING_HINT = `To keep the data of that peer, first stop the waiting members, then that peer, and run etcdutl recover on its data directory. To give up its writes, stop it, also if it is a read replica. ${CHOICE}`;
 export const MAYBE_UNRESTORED = `one of them may have the data from before the restore (if both were restored, start the other members, or use --restore-check=false)`;
 export const UNCOMPARED = 'waiting to compare the restored data with a peer';
 export const UNCOMPARED_HINT =
@@ -25,14 +27,32 @@ export function secondLeaderText(leader: string, evidence: string): string {
   return `the log of this member belongs to another history than that of leader ${leader}: ${evidence}. ${REMEDY}`;
 }
 
-/** Begins as Raft's panic in Go etcd. */
-export function lostEntriesText(leader: string, commit: number, lastIndex: number): string {
+interface Loss {
+  readonly leader: string;
+  readonly commit: number;
+  readonly lastIndex: number;
+}
+
+export function lostEntriesText(loss: Loss): string {
   return (
-    `tocommit(${commit}) is out of range [lastIndex(${lastIndex})]. Was the raft log corrupted, truncated, or lost? ` +
-    `This member lacks entries that it acknowledged to leader ${leader}. ${REMEDY}`
+    `${outOfRangeText(loss)} This member lacks entries that it acknowledged to leader ${loss.leader}. ${REMEDY}. ` +
+    'If all members are being reverted to disk images, finish that first, and then start each on its reverted directory'
+  );
+}
+
+export function outdatedCopyText(loss: Loss, storedUrls: readonly string[]): string {
+  return (
+    `${outOfRangeText(loss)} This data directory lacks entries that the member at ${storedUrls.join()} acknowledged to leader ${loss.leader}, ` +
+    `so it may be a copy. Leave that cluster running. To make a separate cluster of a copy, run etcdutl recover on it, or ${FORCE_ENDS_VERDICT}. ` +
+    'If that member has moved here, move this data directory aside and start with --join and --join-replace'
   );
 }
 
 export function misappliedText(peer: string): string {
   return `this member was restored from other data than its peers have: it differs from ${peer} after the same log entries. ${REMEDY}`;
+}
+
+/** Raft's panic in Go etcd. */
+function outOfRangeText({ commit, lastIndex }: Loss): string {
+  return `tocommit(${commit}) is out of range [lastIndex(${lastIndex})]. Was the raft log corrupted, truncated, or lost?`;
 }

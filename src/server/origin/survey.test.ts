@@ -10,13 +10,17 @@ import {
   standingOf,
 } from '../../../test/doubles/scripted-peers.js';
 import { Errors } from '../../base/errors.js';
+import { newMemberMetrics } from '../metrics/metrics.js';
+import { mayHaveNewerData } from './election-rules.js';
+import { LocalView } from './local-view.js';
+import { isBlocked, judge } from './peer-record.js';
+import { PeerTable } from './peer-table.js';
 import { Survey } from './survey.js';
 
 const HASH = '/members/hashkv';
 
 /** `greetings` has the history of each connected peer, or `none`. */
 class Member extends ScriptedPeers {
-  different = [];
   hash = { hash: 77, compactRevision: 4 };
   store = { currentRevision: 10, keysCount: 1, hashKv: (_at, done) => done(this.hash) };
   onRead = (answer) => answer(undefined);
@@ -27,14 +31,29 @@ class Member extends ScriptedPeers {
     const backend = { history: () => own.history };
     const state = { membership: membershipOf(members), store: this.store, backend };
     this.time.advance(5000);
-    this.survey = new Survey({
-      ...{ ...this.ports, options: this.ports.member, state: () => state, own: () => own },
+    const ports = {
+      ...this.ports,
+      options: this.ports.member,
+      metrics: newMemberMetrics().server,
+      raft: { id: 1n, lead: 0n, committedIndex: own.commit.index, termAt: () => own.commit.term },
+      state: () => state,
       read: (answer) => this.onRead(answer),
-      isConnected: (id) => id in greetings,
-      standingOf: (id) =>
-        greetings[id] === 'none' ? 'none' : greetings[id] && standingOf(greetings[id]),
-      onDifferent: (_id, reason) => this.different.push(reason),
-    });
+      transport: () => ({
+        activeSinceUs: (id) => (this.table.get(id).greeting === 'awaited' ? undefined : 1),
+      }),
+    };
+    this.local = new LocalView(ports);
+    this.table = new PeerTable(ports, this.local);
+    this.survey = new Survey(ports, this.local, this.table);
+    for (const [id, text] of Object.entries(greetings)) this.greet(BigInt(id), text);
+  }
+
+  greet(id, text) {
+    this.table.update(id, { greeting: text === 'none' ? text : standingOf(text) });
+  }
+
+  blocks(id) {
+    return isBlocked(judge(this.table.get(id), this.local));
   }
 
   run(durationMs) {
@@ -57,16 +76,13 @@ function slow(peer, path, delayMs) {
 test('a new member asks only the peers that have sent no history', () => {
   const member = new Member('origin:0', '1r 2r 3r 4r', {}, { 2: 'origin:0', 3: 'none' });
   assert.deepEqual([member.run(10).asked, member.lines], [['3 /members', '4 /members'], []]);
-  const awaits = (durationMs) => member.run(durationMs).survey.awaitsPeer(true);
-  assert.deepEqual([awaits(980), awaits(10)], [true, false]);
 });
 
 test('a greeting replaces what a peer has reported', () => {
-  const greetings = {};
-  const member = new Member('origin:0', '1r 2r', { 2: goPeer('1 2') }, greetings);
-  assert.equal(member.run(50).survey.awaitsPeer(false), true);
-  greetings[2] = 'origin:0';
-  assert.equal(member.survey.awaitsPeer(false), false);
+  const member = new Member('origin:0', '1r 2r', { 2: goPeer('1 2') });
+  assert.equal(mayHaveNewerData(member.run(50).table.get(2n), member.local), true);
+  member.greet(2n, 'origin:0');
+  assert.equal(mayHaveNewerData(member.table.get(2n), member.local), false);
 });
 
 test('a peer has one request at a time, and rests four times as long, up to a limit', () => {
@@ -92,13 +108,13 @@ test('a peer that is not accepted is asked again', () => {
     ['another cluster ID', reportingPeer('1 2', undefined, 7n), /leads to cluster 7/],
   ]) {
     const member = new Member('origin:10', '1r 2r', { 2: peer }, { 2: '2@5' }).run(300);
-    assert.deepEqual([member.survey.blocks(2n), member.count('2 /members')], [true, 3], name);
-    assert.match(member.different.join(), reason, name);
+    assert.deepEqual([member.blocks(2n), member.count('2 /members')], [true, 3], name);
+    assert.match(member.table.get(2n).conflict?.reason ?? '', reason, name);
   }
 });
 
 test('before the first leader, a member without a name is compared too', () => {
-  const blocks = (history) => new Member(history, '1r 2u', {}).survey.blocks(2n);
+  const blocks = (history) => new Member(history, '1r 2u', {}).blocks(2n);
   assert.deepEqual([blocks('origin:10'), blocks('origin:10 2@5')], [true, false]);
 });
 
@@ -109,7 +125,7 @@ test('a stop ends the requests', () => {
     member.survey.stop();
     member.survey.tick();
     member.assertIdle();
-    assert.equal(member.survey.blocks(2n), true);
+    assert.equal(member.blocks(2n), true);
   }
 });
 
@@ -122,8 +138,8 @@ function provisional() {
 }
 
 test('a provisional peer vouches for nobody', () => {
-  const { survey } = provisional();
-  assert.deepEqual([survey.blocks(2n), survey.blocks(3n)], [true, false]);
+  const member = provisional();
+  assert.deepEqual([member.blocks(2n), member.blocks(3n)], [true, false]);
 });
 
 test('a confirmation that could not look is repeated, until a stop', () => {

@@ -288,6 +288,7 @@ export class ReplicatedLog {
 
   onApplied(index: Index): void {
     this.snapshots.onApplied(index);
+    this.peers.onApplied(index);
     this.admission.onApplied();
     if (this.lead === NO_MEMBER || this.isLeaderRemoved) this.firstElection.onApplied();
     this.evictReplicated(index);
@@ -318,7 +319,7 @@ export class ReplicatedLog {
       raft: this.raft,
       paths: booted.paths,
       metrics: booted.metrics.server,
-      isConnected: (id) => this.transport.activeSinceUs(id) !== undefined,
+      transport: () => this.transport,
       reconnect: (id) => this.peers.reconnect(id),
     });
   }
@@ -361,6 +362,7 @@ export class ReplicatedLog {
       log,
       membership: () => state().membership,
       expectedMembers: booted.expectedMembers,
+      removals: booted.removals,
       connect: connectPeers,
       receive: (message) => {
         this.failover?.observe(message);
