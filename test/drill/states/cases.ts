@@ -19,6 +19,15 @@ export interface MemberState {
   readonly isRunning?: boolean;
 }
 
+/** It starts on a further machine, after the members that are not late. */
+export interface CopyState {
+  /** The position of its original. */
+  readonly of: number;
+  readonly files: 'current' | 'image';
+  /** It is stopped between two starts. `same-urls` advertises the peer URL of the original. */
+  readonly starts: readonly ('own-urls' | 'same-urls' | 'force')[];
+}
+
 export interface Cluster {
   readonly topology: Topology;
   /** The first member has been replaced once, so its flags no longer give its ID. */
@@ -32,6 +41,7 @@ export interface Case extends Cluster {
   readonly late: readonly number[];
   /** Until then, the rest receives more writes than the cluster ever had. */
   readonly isLonger: boolean;
+  readonly copy?: CopyState;
 }
 
 const usual = (files?: Files): MemberState => ({ files, start: 'usual' });
@@ -130,11 +140,37 @@ function mayFork({ topology }: Cluster, early: readonly MemberState[]): boolean 
   return topology === 'replica' || early.length > 1 || early.some(isAlone);
 }
 
-export const CASES: readonly Case[] = (['three', 'grown', 'replica'] as const).flatMap((topology) =>
+const COPY_STARTS: readonly CopyState['starts'][] = [
+  ['own-urls'],
+  ['same-urls'],
+  ['force'],
+  ['own-urls', 'force'],
+];
+
+/** Every member is copied, because one of them leads. Either all run, or the original or the rest is late. */
+function* copyCasesOf(cluster: Cluster): Generator<Case> {
+  if (cluster.wasReplaced || cluster.topology === 'grown') return;
+  const all = cluster.topology === 'replica' ? [0, 1] : [0, 1, 2];
+  for (const of of all) {
+    for (const late of [[], [of], all.filter((at) => at !== of)]) {
+      const members = all.map((at) => (late.includes(at) ? STOPPED : RUNNING));
+      for (const files of ['current', 'image'] as const)
+        for (const starts of COPY_STARTS)
+          yield { ...cluster, members, late, isLonger: false, copy: { of, files, starts } };
+    }
+  }
+}
+
+const CLUSTERS: readonly Cluster[] = (['three', 'grown', 'replica'] as const).flatMap((topology) =>
   (topology === 'replica' ? [false] : [false, true]).flatMap((wasReplaced) =>
-    [false, true].flatMap((isCompacted) => [...casesOf({ topology, wasReplaced, isCompacted })]),
+    [false, true].map((isCompacted) => ({ topology, wasReplaced, isCompacted })),
   ),
 );
+
+export const CASES: readonly Case[] = [
+  ...CLUSTERS.flatMap((cluster) => [...casesOf(cluster)]),
+  ...CLUSTERS.flatMap((cluster) => [...copyCasesOf(cluster)]),
+];
 
 export function describeCase(one: Case): string {
   const members = one.members.map(({ files = 'empty', database, start, isRunning }, at) => {
@@ -142,6 +178,8 @@ export function describeCase(one: Case): string {
     const flags = start === 'usual' ? '' : ` +${start}`;
     return `${'abc'[at]}: ${state}${flags}${one.late.includes(at) ? ', late' : ''}`;
   });
+  const { copy } = one;
+  if (copy) members.push(`copy of ${'abc'[copy.of]}: ${copy.files} +${copy.starts.join(' +')}`);
   const traits = [
     one.topology,
     one.wasReplaced && 'a was replaced',

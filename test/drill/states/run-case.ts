@@ -9,6 +9,7 @@ import { Operator } from './advice.js';
 import { CASES, type Case, describeCase } from './cases.js';
 import { type Directories, makeDirectories } from './directories.js';
 import { type Ledger, Members, writeDirectory } from './members.js';
+import { mustBeHarmless, startCopy, stopCopy } from './running-copy.js';
 
 export interface CaseOptions {
   /** Runs the programs of this checkout instead. */
@@ -76,6 +77,7 @@ class Run {
     const late = one.late.map((at) => hosts[at]);
 
     await this.start(hosts.filter((host) => !late.includes(host)));
+    const copy = one.copy && (await startCopy(members, one.copy, this.directories));
     if (late.length > 0) {
       const views = await this.observe();
       const writer = hosts.find(({ name }) => views.some((view) => view.host === name));
@@ -84,7 +86,12 @@ class Run {
       await this.start(late);
     }
     let views = await this.observe();
-    await this.checkKept(new Map([...existing, ...members.ledger]), views);
+    if (copy) await stopCopy(copy, one.copy);
+    const isHarmless = mustBeHarmless(one);
+    if (isHarmless && !members.isOneCluster(views))
+      enforce(violation(4, 'disturbed', 'a member does not serve beside the copy'));
+    const holders = copy && !isHarmless ? [...hosts, copy] : hosts;
+    await this.checkKept(new Map([...existing, ...members.ledger]), views, holders);
 
     for (let round = 0; ; round++) {
       const isWhole = (view: View): boolean => lacking(newest, view).length === 0;
@@ -150,11 +157,15 @@ class Run {
   }
 
   /** Rule 2: every write is served at its revision, or is still in a member's database. */
-  private async checkKept(ledger: Ledger, views: readonly View[]): Promise<void> {
+  private async checkKept(
+    ledger: Ledger,
+    views: readonly View[],
+    holders: readonly Host[],
+  ): Promise<void> {
     let missing = [...ledger].filter(([key, revision]) =>
       views.every(({ modRevisions }) => modRevisions.get(key) !== revision),
     );
-    for (const host of this.members.hosts) {
+    for (const host of holders) {
       if (missing.length === 0) return;
       const database = host.machine.read(`data/${DATABASE}`);
       if (database === undefined) continue;
