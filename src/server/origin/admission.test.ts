@@ -514,3 +514,37 @@ test('a conflict from the survey ends when the peer has the restored data', () =
   proven.admission.onOlderSnapshot(2n, 4);
   assert.equal(proven.run(300).blocks(2), true);
 });
+
+test('a request ends the conflict of a new term only for a peer that was not dialed', () => {
+  const member = new Member('origin:0 2@5 2@8').run(5000);
+  member.greet(2, SERVED);
+  member.greet(3, SERVED, {}, 'request');
+  member.moveTo('origin:0 2@5 3@10');
+  member.admission.onApplied();
+  member.connected.clear();
+  for (const id of [2, 3]) member.greet(id, 'origin:0 2@5', {}, 'request');
+  assert.deepEqual([member.run(500).blocks(2), member.blocks(3)], [true, false]);
+  assert.deepEqual(member.lines, [CONFLICT, CONFLICT]);
+});
+
+test('a removed peer frees its record and its metrics, and an unknown one is named by its URL', () => {
+  const member = new Member(SERVED, '1 2 3', { removed: [7n] });
+  for (let id = 2; id < 66; id++) member.greet(id, FOREIGN);
+  member
+    .run(100)
+    .admission.onGreeting(0x99n, standingText(standingOf(FOREIGN)), 'request', 'http://x:1');
+  assert.deepEqual(member.gauges('7'), [0, 0]);
+  assert.match(member.admission.obstacles().at(-1), /^member 99: .*peer URL http:..x:1/);
+});
+
+test('a member without an origin compares no data, and reports the term of its log', () => {
+  const member = new Member('2@5', '1 2r');
+  Object.assign(member.raft, {
+    committedIndex: 9,
+    termAt: (index) => (index === 9 ? 3 : undefined),
+  });
+  const commit = () => parseStanding(member.admission.greeting()).commit;
+  assert.deepEqual([member.blocks(2), commit()], [false, { index: 9, term: 3 }]);
+  member.raft.committedIndex = 5;
+  assert.deepEqual(commit(), { index: 5, term: 2 });
+});
