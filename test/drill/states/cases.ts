@@ -172,6 +172,23 @@ export const CASES: readonly Case[] = [
   ...CLUSTERS.flatMap((cluster) => [...copyCasesOf(cluster)]),
 ];
 
+function filesOf({ topology, wasReplaced, isCompacted, members }: Case): string {
+  const files = members.map((one) => [one.files, one.database, one.isRunning]);
+  return [topology, wasReplaced, isCompacted, files].join();
+}
+
+const FIRST_CASES = new Map(CASES.toReversed().map((one) => [filesOf(one), one]));
+
+/** Many cases differ only in flags and start times. */
+export function isFirstWithItsFiles(one: Case): boolean {
+  return FIRST_CASES.get(filesOf(one)) === one;
+}
+
+export function hasOneHistory({ members }: Case): boolean {
+  const unrestored = [undefined, 'current', 'image', 'cold-image', 'replaced'];
+  return members.every(({ files, database }) => !database && unrestored.includes(files));
+}
+
 export function describeCase(one: Case): string {
   const members = one.members.map(({ files = 'empty', database, start, isRunning }, at) => {
     const state = isRunning ? 'running' : files + (database ? ` with the db of ${database}` : '');

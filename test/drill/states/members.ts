@@ -12,6 +12,7 @@ export type Directory = ReadonlyMap<string, Uint8Array>;
 /** The revision at which each key was acknowledged. Every key is written once. */
 export type Ledger = Map<string, number>;
 
+export const DATABASE = 'member/snap/db';
 const CALL = { timeoutMs: 1500 } as const;
 
 export class Members {
@@ -103,4 +104,14 @@ export function readDirectory({ machine }: Host): Directory {
 export function writeDirectory({ machine }: Host, directory: Directory): void {
   machine.remove('data');
   for (const [name, bytes] of directory) machine.write(`data/${name}`, bytes);
+}
+
+/** The keys in the database of a host, whose member may be running. */
+export async function storedKeys(host: Host): Promise<Ledger> {
+  const database = host.machine.read(`data/${DATABASE}`);
+  if (database === undefined) return new Map();
+  host.machine.write('copy.db', database);
+  const { output } = await host.attempt('etcdutl get copy.db key/ --prefix -w json');
+  const { kvs = [] } = output.startsWith('{') ? JSON.parse(output) : {};
+  return new Map(kvs.map((kv) => [atob(kv.key), kv.mod_revision]));
 }

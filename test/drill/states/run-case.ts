@@ -6,9 +6,10 @@ import { virtualSite } from '../sites/virtual/virtual-site.js';
 import { type Host, play } from '../stories/stage.js';
 import { enforce, Violated } from '../violation.js';
 import { Operator } from './advice.js';
-import { CASES, type Case, describeCase } from './cases.js';
+import { CASES, type Case, describeCase, hasOneHistory, isFirstWithItsFiles } from './cases.js';
 import { type Directories, makeDirectories } from './directories.js';
-import { type Ledger, Members, writeDirectory } from './members.js';
+import { DATABASE, type Ledger, Members, storedKeys, writeDirectory } from './members.js';
+import { checkRecovery, collectSources, type SourceSet } from './recovery.js';
 import { mustBeHarmless, startCopy, stopCopy } from './running-copy.js';
 
 export interface CaseOptions {
@@ -17,7 +18,6 @@ export interface CaseOptions {
   readonly trace?: ((line: string) => void) | undefined;
 }
 
-const DATABASE = 'member/snap/db';
 /** Request IDs come from the clock, which must not repeat the times of the stored directories. */
 const CLOCK_OFFSET_MS = 600_000;
 /** Enough for an election. */
@@ -40,7 +40,8 @@ export async function runCase(index: number, options: CaseOptions = {}): Promise
   await play(await virtualSite(index, options.checkout), async (stage) => {
     const run = new Run(new Members(stage, one, 'later'), one, directories, options);
     try {
-      result = { counts: new Map([[`outcome: ${await run.run()}`, 1]]) };
+      const outcomes = [`outcome: ${await run.run()}`, ...(await run.recover())];
+      result = { counts: new Map(outcomes.map((outcome) => [outcome, 1])) };
     } catch (error) {
       if (!(error instanceof Violated)) throw error;
       result = { ...result, failure: `${error.message} [${describeCase(one)}]` };
@@ -57,12 +58,16 @@ class Run {
   private readonly one: Case;
   private readonly directories: Directories;
   private readonly operator: Operator;
+  private readonly spare: Host;
+  /** The directories before the members start, and after they have met. */
+  private readonly sourceSets = new Map<'before' | 'after', SourceSet>();
 
   constructor(members: Members, one: Case, directories: Directories, { trace }: CaseOptions) {
     this.members = members;
     this.one = one;
     this.directories = directories;
     this.operator = new Operator(members, trace);
+    [this.spare] = members.stage.hosts('y');
   }
 
   /** Returns how the cluster came to serve the newest data. */
@@ -75,6 +80,10 @@ class Run {
     const newest = ledgers.reduce((best, ledger) => (ledger.size > best.size ? ledger : best));
     const keepers = hosts.filter((_, at) => ledgers[at] === newest);
     const late = one.late.map((at) => hosts[at]);
+    if (isFirstWithItsFiles(one)) {
+      const paths = collectSources(hosts, this.spare, 'before');
+      this.sourceSets.set('before', { paths, ledger: existing, isOrdinary: hasOneHistory(one) });
+    }
 
     await this.start(hosts.filter((host) => !late.includes(host)));
     const copy = one.copy && (await startCopy(members, one.copy, this.directories));
@@ -91,7 +100,11 @@ class Run {
     if (isHarmless && !members.isOneCluster(views))
       enforce(violation(4, 'disturbed', 'a member does not serve beside the copy'));
     const holders = copy && !isHarmless ? [...hosts, copy] : hosts;
-    await this.checkKept(new Map([...existing, ...members.ledger]), views, holders);
+    const ledger = new Map([...existing, ...members.ledger]);
+    await this.checkKept(ledger, views, holders);
+    const paths = collectSources(holders, this.spare, 'after');
+    const isOrdinary = holders === hosts && members.isOneCluster(views);
+    this.sourceSets.set('after', { paths, ledger, isOrdinary });
 
     for (let round = 0; ; round++) {
       const isWhole = (view: View): boolean => lacking(newest, view).length === 0;
@@ -102,6 +115,14 @@ class Run {
       await this.settle(LONG_START_MS);
       views = await this.observe();
     }
+  }
+
+  async recover(): Promise<string[]> {
+    await this.members.stage.stop(this.members.running);
+    const outcomes = [];
+    for (const [moment, sources] of this.sourceSets)
+      outcomes.push(`recover ${moment} the start: ${await checkRecovery(this.spare, sources)}`);
+    return outcomes;
   }
 
   /** Returns the acknowledged writes that each member's directory has. */
@@ -167,12 +188,7 @@ class Run {
     );
     for (const host of holders) {
       if (missing.length === 0) return;
-      const database = host.machine.read(`data/${DATABASE}`);
-      if (database === undefined) continue;
-      host.machine.write('copy.db', database);
-      const { output } = await host.attempt('etcdutl get copy.db key/ --prefix -w json');
-      const { kvs = [] } = output.startsWith('{') ? JSON.parse(output) : {};
-      const found = new Map(kvs.map((kv) => [atob(kv.key), kv.mod_revision]));
+      const found = await storedKeys(host);
       missing = missing.filter(([key, revision]) => found.get(key) !== revision);
     }
     if (missing.length > 0)
