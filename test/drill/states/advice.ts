@@ -3,6 +3,7 @@
 
 import type { Finding } from '../../../src/client/admin/doctor/facts.js';
 import type { View } from '../checks/rules.js';
+import { recoverLine } from '../stories/recoveries.js';
 import type { Host } from '../stories/stage.js';
 import { enforce } from '../violation.js';
 import type { Members } from './members.js';
@@ -93,7 +94,7 @@ export class Operator {
     }
   }
 
-  /** "Continue from one member", which some message must have offered, beside the loss of its alternative. */
+  /** "Recover from quorum loss", which some message must have offered, beside the loss of its alternative. */
   private async continueFrom(keepers: readonly Host[], findings: Finding[]): Promise<void> {
     const { hosts, running, stage } = this.members;
     const [best] = keepers;
@@ -101,11 +102,13 @@ export class Operator {
     const exits = keepers.filter((host) => !running.includes(host)).map(lastWords);
     for (const text of exits) if (REPLACE.test(text)) this.expectWarning(text);
     const said = [...hosts.map(lastWords), ...findings.map(textOf)].join();
-    if (!/--force-new-cluster|DISASTER_RECOVERY/.test(said)) return;
+    if (!/--force-new-cluster|etcdutl recover|DISASTER_RECOVERY/.test(said)) return;
     this.trace?.(`continue from ${best.name}`);
     await stage.stop(running);
-    for (const file of ['forced', 'start-refused']) best.machine.remove(`data/member/${file}`);
-    best.start('--force-new-cluster');
+    const source = `source.${Math.floor(stage.site.nowMs())}`;
+    best.machine.move('data', source);
+    await best.run(recoverLine(best, source));
+    best.start();
     for (const host of hosts.filter((one) => one !== best)) {
       await this.moveAside(host);
       host.start(`--join=${best.clientUrl}`);

@@ -13,6 +13,8 @@ export type Directory = ReadonlyMap<string, Uint8Array>;
 export type Ledger = Map<string, number>;
 
 export const DATABASE = 'member/snap/db';
+/** The rest of its 16 MiB is unused, and slow to copy. */
+const DATABASE_BYTES_MAX = 524_288;
 const CALL = { timeoutMs: 1500 } as const;
 
 export class Members {
@@ -98,7 +100,9 @@ export class Members {
 
 export function readDirectory({ machine }: Host): Directory {
   const names = machine.list('data').filter((name) => !name.endsWith('.tmp'));
-  return new Map(names.map((name) => [name, machine.read(`data/${name}`) ?? new Uint8Array()]));
+  const read = (name: string) =>
+    machine.read(`data/${name}`).slice(0, name === DATABASE ? DATABASE_BYTES_MAX : undefined);
+  return new Map(names.map((name) => [name, read(name)]));
 }
 
 export function writeDirectory({ machine }: Host, directory: Directory): void {
@@ -108,9 +112,10 @@ export function writeDirectory({ machine }: Host, directory: Directory): void {
 
 /** The keys in the database of a host, whose member may be running. */
 export async function storedKeys(host: Host): Promise<Ledger> {
-  const database = host.machine.read(`data/${DATABASE}`);
-  if (database === undefined) return new Map();
-  host.machine.write('copy.db', database);
+  const { machine } = host;
+  if (!machine.list('data').includes(DATABASE)) return new Map();
+  machine.remove('copy.db');
+  machine.copy(`data/${DATABASE}`, 'copy.db');
   const { output } = await host.attempt('etcdutl get copy.db key/ --prefix -w json');
   const { kvs = [] } = output.startsWith('{') ? JSON.parse(output) : {};
   return new Map(kvs.map((kv) => [atob(kv.key), kv.mod_revision]));
