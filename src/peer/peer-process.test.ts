@@ -95,3 +95,20 @@ test('the newest copies are remembered, until a dial meets them', () => {
   const senders = [0, 1, 16].map((i) => peer.identify(`2 ${i}`, []));
   assert.deepEqual(senders, ['member', 'copy', 'member']);
 });
+
+test('without names, a copy advertises another URL than a member that is linked in both directions', () => {
+  const OTHER = 'http://other:1';
+  for (const [reader, sender, isLinked, expected] of [
+    [URL, OTHER, true, 'copy'],
+    [URL, OTHER, false, 'member'],
+    [URL, URL, true, 'member'],
+    [OTHER, OTHER, true, 'member'],
+    [OTHER, URL, true, 'member'],
+  ]) {
+    const { peer } = probed();
+    peer.onDialed(undefined);
+    peer.onReader([reader]);
+    for (const name of [undefined, '2 a'])
+      assert.equal(peer.identify(name, [sender], isLinked), expected);
+  }
+});

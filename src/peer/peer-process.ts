@@ -2,9 +2,10 @@
 //
 // A copy of a data directory has the member's ID and history, and often its flags. Its requests would take
 // over the member's streams. So etcd-ts processes name themselves in a header. Go etcd and earlier releases
-// do not, and a member that has moved cannot be dialed. Their requests are accepted as in Go etcd.
+// differ only in the URLs that they advertise. A member that has moved cannot be dialed, and is accepted as in Go etcd.
 
 import { hex, type MemberId } from '../base/units.js';
+import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { type LocalMember, PROCESS_HEADER } from './local-member.js';
 import { placeOf, type UrlPicker } from './peer-url.js';
 
@@ -24,6 +25,8 @@ export class PeerProcess {
   private listener: Listener = 'undialed';
   /** Processes that have run beside the member, oldest first. They do not replace it while it restarts. */
   private copies: string[] = [];
+  /** What the reader of this member's message stream advertises. */
+  private readerUrls: readonly string[] = [];
   private probe: { cancel(): void } | undefined;
 
   constructor(local: LocalMember, id: MemberId, urls: UrlPicker) {
@@ -32,16 +35,15 @@ export class PeerProcess {
     this.urls = urls;
   }
 
-  /** `name` is the PROCESS_HEADER of a request that has this peer's ID. */
-  identify(name: string | undefined, advertisedUrls: readonly string[]): Sender {
+  /** For a request that has this peer's ID. `isLinked`: message streams are open in both directions. */
+  identify(name: string | undefined, advertisedUrls: readonly string[], isLinked: boolean): Sender {
     const { listener } = this;
-    if (name === undefined) return 'member';
-    if (typeof listener === 'object' && listener.name === name) return 'member';
-    if (this.copies.includes(name)) return 'copy';
-    if (listener === 'anonymous') return 'member';
+    const isInPlace = this.isStored(advertisedUrls);
+    if (name !== undefined && this.copies.includes(name)) return 'copy';
+    if (name === undefined || listener === 'anonymous')
+      return isLinked && this.isStored(this.readerUrls) && !isInPlace ? 'copy' : 'member';
     // Members that start together do not wait for each other's first dial.
-    if (listener === 'undialed' && advertisedUrls.some((url) => this.urls.includes(url)))
-      return 'member';
+    if (listener === 'undialed' ? isInPlace : listener.name === name) return 'member';
     if (this.probe === undefined) this.verify(name);
     return 'unverified';
   }
@@ -52,8 +54,16 @@ export class PeerProcess {
     this.copies = this.copies.filter((copy) => copy !== name);
   }
 
+  onReader(advertisedUrls: readonly string[]): void {
+    this.readerUrls = advertisedUrls;
+  }
+
   stop(): void {
     this.probe?.cancel();
+  }
+
+  private isStored(urls: readonly string[]): boolean {
+    return urls.some((url) => this.urls.includes(url));
   }
 
   private verify(sender: string): void {
@@ -72,4 +82,12 @@ export class PeerProcess {
         this.copies = [...this.copies, sender].slice(-COPIES_MAX);
     });
   }
+}
+
+export function processOf(exchange: HttpExchange): string | undefined {
+  return exchange.header(PROCESS_HEADER.toLowerCase());
+}
+
+export function advertisedUrlsOf(exchange: HttpExchange): string[] {
+  return exchange.header('x-peerurls')?.split(',') ?? [];
 }

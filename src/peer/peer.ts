@@ -12,7 +12,7 @@ import { LINK_REPORT } from './link-report.js';
 import type { LocalMember } from './local-member.js';
 import { machineProbe } from './machine-probe.js';
 import { figuresOf, type PeerFigures } from './metrics.js';
-import { PeerProcess } from './peer-process.js';
+import { advertisedUrlsOf, PeerProcess, processOf, type Sender } from './peer-process.js';
 import { PeerStatus } from './peer-status.js';
 import { UrlPicker } from './peer-url.js';
 import { Pipeline } from './pipeline.js';
@@ -87,8 +87,14 @@ export class Peer implements StreamPeer {
     this.snapshots.add(sender);
   }
 
+  identify(exchange: HttpExchange): Sender {
+    const isLinked = this.hasDialed() && this.heardUs() !== undefined;
+    return this.identity.identify(processOf(exchange), advertisedUrlsOf(exchange), isLinked);
+  }
+
   /** It has opened a stream to read what we send. */
   attach(kind: StreamKind, exchange: HttpExchange): void {
+    if (kind === MESSAGE_STREAM) this.identity.onReader(advertisedUrlsOf(exchange));
     (kind === APPEND_STREAM ? this.appends : this.messages).attach(exchange);
   }
 

@@ -29,6 +29,7 @@ import { acceptsLinkReports } from './link-report.js';
 import { historyHeaders, type LocalMember, PROCESS_HEADER } from './local-member.js';
 import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
+import { advertisedUrlsOf, processOf } from './peer-process.js';
 import { isPeerUrl } from './peer-url.js';
 import { HISTORY_HEADER, OTHER_HISTORY, SECOND_PROCESS, type SnapshotTarget } from './ports.js';
 import { SNAPSHOTS_HEADER } from './prober.js';
@@ -220,11 +221,10 @@ export class RaftHandler {
       return { status: 412, words: 'cluster ID mismatch' };
     const from = parseId(exchange.header('x-server-from') ?? '');
     if (from === undefined || host.isRemoved(from)) return undefined;
-    const urls = exchange.header('x-peerurls')?.split(',') ?? [];
-    const sender = this.transport.peer(from)?.identity.identify(processOf(exchange), urls);
+    const sender = this.transport.peer(from)?.identify(exchange);
     if (sender === 'copy') return COPY;
     if (sender === 'unverified') return UNVERIFIED;
-    const url = urls.find(isPeerUrl);
+    const url = advertisedUrlsOf(exchange).find(isPeerUrl);
     if (host.onGreeting?.(from, greetingOf(exchange), 'request', url) !== false) return undefined;
     // The host reports a conflict with the member itself.
     if (!host.blocks?.(from)) logRejectedRequest(this.local, exchange, OTHER_HISTORY);
@@ -262,10 +262,6 @@ function streamOf(path: string): {
 
 function greetingOf(exchange: HttpExchange): string | undefined {
   return exchange.header(HISTORY_HEADER.toLowerCase());
-}
-
-function processOf(exchange: HttpExchange): string | undefined {
-  return exchange.header(PROCESS_HEADER.toLowerCase());
 }
 
 function parseId(text: string): MemberId | undefined {

@@ -7,6 +7,7 @@ import { requireTool } from '../harness/required-tools.js';
 import type { Plan } from './plan.js';
 import { runPlan } from './run.js';
 import { virtualSite } from './sites/virtual/virtual-site.js';
+import { play } from './stories/stage.js';
 
 test('an upgrade from the previous release and a rollback keep the rules', {
   skip: requireTool('the git history', previousRelease() !== undefined),
@@ -24,4 +25,21 @@ test('an upgrade from the previous release and a rollback keep the rules', {
   assert.equal(violation, undefined, transcript.join('\n'));
   assert.equal(counts.get('procedure: upgrade'), 1);
   assert.equal(counts.get('procedure: roll-back'), 1);
+});
+
+test('a replica stays with a voter of the previous release beside a copy of that voter', {
+  skip: requireTool('the git history', previousRelease() !== undefined),
+}, async () => {
+  await play(await virtualSite(1), async (stage) => {
+    const [voter, replica, copy] = stage.hosts('abc');
+    for (const host of [voter, copy]) host.how = { release: 'previous' };
+    await stage.bootstrap([voter]);
+    await stage.join(replica, voter, '--read-replica');
+    await stage.site.sleep(300);
+    voter.machine.copy('data', 'data', copy.machine);
+    await stage.start([copy]);
+    await stage.site.sleep(3000);
+    await replica.run('etcdctl put key acknowledged');
+    assert.equal(await voter.get('key'), 'acknowledged');
+  });
 });
