@@ -23,10 +23,12 @@ export class Operator {
   lastAdvice = '';
   private readonly members: Members;
   private readonly trace: ((line: string) => void) | undefined;
+  private readonly hasRecover: boolean;
   private readonly moved = new Set<Host>();
 
-  constructor(members: Members, trace: ((line: string) => void) | undefined) {
+  constructor(members: Members, trace: ((line: string) => void) | undefined, hasRecover: boolean) {
     this.members = members;
+    this.hasRecover = hasRecover;
     this.trace = trace;
   }
 
@@ -105,10 +107,15 @@ export class Operator {
     if (!/--force-new-cluster|etcdutl recover|DISASTER_RECOVERY/.test(said)) return;
     this.trace?.(`continue from ${best.name}`);
     await stage.stop(running);
-    const source = `source.${Math.floor(stage.site.nowMs())}`;
-    best.machine.move('data', source);
-    await best.run(recoverLine(best, source));
-    best.start();
+    if (this.hasRecover) {
+      const source = `source.${Math.floor(stage.site.nowMs())}`;
+      best.machine.move('data', source);
+      await best.run(recoverLine(best, source));
+      best.start();
+    } else {
+      for (const file of ['forced', 'start-refused']) best.machine.remove(`data/member/${file}`);
+      best.start('--force-new-cluster');
+    }
     for (const host of hosts.filter((one) => one !== best)) {
       await this.moveAside(host);
       host.start(`--join=${best.clientUrl}`);

@@ -13,7 +13,7 @@ import { checkRecovery, collectSources, type SourceSet } from './recovery.js';
 import { mustBeHarmless, startCopy, stopCopy } from './running-copy.js';
 
 export interface CaseOptions {
-  /** Runs the programs of this checkout instead. */
+  /** Runs the programs of this checkout instead, without `etcdutl recover`, which it may lack. */
   readonly checkout?: string | undefined;
   readonly trace?: ((line: string) => void) | undefined;
 }
@@ -40,7 +40,8 @@ export async function runCase(index: number, options: CaseOptions = {}): Promise
   await play(await virtualSite(index, options.checkout), async (stage) => {
     const run = new Run(new Members(stage, one, 'later'), one, directories, options);
     try {
-      const outcomes = [`outcome: ${await run.run()}`, ...(await run.recover())];
+      const outcomes = [`outcome: ${await run.run()}`];
+      if (options.checkout === undefined) outcomes.push(...(await run.recover()));
       result = { counts: new Map(outcomes.map((outcome) => [outcome, 1])) };
     } catch (error) {
       if (!(error instanceof Violated)) throw error;
@@ -62,11 +63,11 @@ class Run {
   /** The directories before the members start, and after they have met. */
   private readonly sourceSets = new Map<'before' | 'after', SourceSet>();
 
-  constructor(members: Members, one: Case, directories: Directories, { trace }: CaseOptions) {
+  constructor(members: Members, one: Case, directories: Directories, options: CaseOptions) {
     this.members = members;
     this.one = one;
     this.directories = directories;
-    this.operator = new Operator(members, trace);
+    this.operator = new Operator(members, options.trace, options.checkout === undefined);
     [this.spare] = members.stage.hosts('y');
   }
 
