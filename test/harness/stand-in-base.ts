@@ -10,7 +10,7 @@ import { ROOT } from './oracles.js';
 
 const PROGRAMS = (
   'bash cat chmod chown cp cut date env find flock getent grep head hostname id install ln ls mkdir mv ' +
-  'rm sed setpriv sh sleep sort tail timeout touch tr wc'
+  'rm sed setpriv sh sleep sort tail tar timeout touch tr wc'
 ).split(' ');
 
 /** Like the real base image, it passes anything that is not a command to Node. */

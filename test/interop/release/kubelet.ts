@@ -2,8 +2,8 @@
 // image and chart on a real kubelet. Usage, as root: node dist/test/interop/release/kubelet.js RELEASE_FOLDER
 
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { findCondaProgram } from '../../harness/conda-programs.js';
@@ -11,9 +11,10 @@ import { eventually } from '../../harness/eventually.js';
 import { MANIFEST } from '../../harness/installed-package.js';
 import { findOracles, ROOT } from '../../harness/oracles.js';
 import { outputOf } from '../../harness/program-output.js';
-import { ETCD_MANIFEST, GO_TAG, KUBECONFIG, kubectl, startNode } from './kubernetes-node.js';
+import { createVolume, ETCD_MANIFEST, GO_TAG, KUBECONFIG, kubectl, startNode } from './kubernetes-node.js';
+import { pushSystemImages } from './node-images.js';
 import { enterNode, NODE_NAME } from './node-namespaces.js';
-import { type Buildah, startRegistry, useOwnBuildah } from './registry.js';
+import { startRegistry, useOwnBuildah } from './registry.js';
 
 const release = resolve(process.argv[2] ?? assert.fail('name the folder of the release'));
 const { version } = MANIFEST;
@@ -26,22 +27,6 @@ const ETCD_POD = `--namespace=kube-system etcd-${NODE_NAME}`;
 const PKI = '/etc/kubernetes/pki/etcd';
 const ETCD_TLS = `--cacert=${PKI}/ca.crt --cert=${PKI}/server.crt --key=${PKI}/server.key`;
 const HELM_ENV = { HOME: folder, PATH: `${dirname(HELM)}:${process.env.PATH}`, KUBECONFIG };
-
-/** Pushes an image that has only these programs and their libraries. */
-function pushImage(
-  buildah: Buildah,
-  name: string,
-  programs: readonly string[],
-  ...config: readonly string[]
-): void {
-  const container = buildah('from', 'scratch');
-  const rootfs = buildah('mount', container);
-  for (const library of outputOf('ldd', programs).match(/\/\S+(?= \(0x)/g) ?? [])
-    cpSync(realpathSync(library), join(rootfs, library));
-  for (const program of programs) cpSync(program, join(rootfs, 'usr/local/bin', basename(program)));
-  buildah('config', '--env=PATH=/usr/local/bin', ...config, container);
-  buildah('commit', '--rm', container, `docker://${name}`);
-}
 
 /** Returns the name of the repository. */
 function publish(registry: string): string {
@@ -82,31 +67,10 @@ async function switchStaticPod(image: string): Promise<void> {
   }, 1000);
 }
 
-/** In place of a storage driver. The kubelet applies `fsGroup` to a local volume. */
-function createVolume(name: string): void {
-  const path = `/var/lib/volumes/${name}`;
-  mkdirSync(path, { recursive: true });
-  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [NODE_NAME] }];
-  const spec = {
-    capacity: { storage: '8Gi' },
-    accessModes: ['ReadWriteOnce'],
-    local: { path },
-    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
-  };
-  kubectl('create -f -', { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec });
-}
-
 test('on a kubelet', async (t) => {
   const registry = await startRegistry(t, folder);
   const repository = publish(registry);
-  const buildah = useOwnBuildah(t, folder);
-  pushImage(
-    buildah,
-    `${registry}/pause:latest`,
-    ['/bin/sleep'],
-    '--entrypoint=["sleep","infinity"]',
-  );
-  pushImage(buildah, `${registry}/etcd:${GO_TAG}`, [go.etcd, go.etcdctl]);
+  pushSystemImages(useOwnBuildah(t, folder), registry, go);
   await startNode(t, registry);
 
   await t.test("kubeadm's static pod switches from Go etcd, back, and again", async () => {

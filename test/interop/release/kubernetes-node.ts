@@ -22,12 +22,26 @@ export const GO_TAG = '3.7.0-local';
 const missing = (name: string): never => assert.fail(`cannot install ${name} from conda-forge`);
 /** The package kubernetes-server includes kubernetes-node, which has the kubelet and kubeadm. */
 const BIN = dirname(findApiServer() ?? missing('Kubernetes'));
-const KUBECTL = findCondaProgram('kubectl', 'kubernetes-client=1.34.3') ?? missing('kubectl');
+export const KUBECTL = findCondaProgram('kubectl', 'kubernetes-client=1.34.3') ?? missing('kubectl');
 const COREDNS = findCondaProgram('coredns', 'coredns=1.8.4') ?? missing('CoreDNS');
 
 export function kubectl(args: string, input?: object): string {
   const options = { input: JSON.stringify(input), env: { KUBECONFIG, HOME: '/run' } };
   return outputOf(KUBECTL, args.split(' '), options).trim();
+}
+
+/** In place of a storage driver. The kubelet applies `fsGroup` to a local volume. */
+export function createVolume(name: string): void {
+  const path = `/var/lib/volumes/${name}`;
+  mkdirSync(path, { recursive: true });
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [NODE_NAME] }];
+  const spec = {
+    capacity: { storage: '8Gi' },
+    accessModes: ['ReadWriteOnce'],
+    local: { path },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+  };
+  kubectl('create -f -', { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec });
 }
 
 function write(path: string, content: string | object): string {
