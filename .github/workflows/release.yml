@@ -74,6 +74,8 @@ jobs:
           for tag in "$version" "$version-nonroot"; do
             skopeo copy --all --preserve-digests "dir:$RUNNER_TEMP/$tag" "docker://$repository:$tag"
           done
+          # kubeadm needs the name etcd, and reads the tag as etcd's version.
+          skopeo copy --all --preserve-digests "dir:$RUNNER_TEMP/$version" "docker://$repository/etcd:3.7.5-etcd-ts.$version"
           helm push "etcd-ts-chart-$version.tgz" "oci://$repository/charts"
       - name: Create a draft release
         env:
