@@ -11,6 +11,7 @@ groups:
         annotations:
           summary: The files of etcd member {{ $labels.instance }} have not been checked recently.
           description: Search its log for "failed to scrub", and check whether it keeps restarting.
+          runbook: docs/reference/DATA_INTEGRITY.md#the-scrub
       - alert: EtcdDiskRepaired
         expr: etcd_disk_repairs > 0
         labels:
@@ -18,6 +19,7 @@ groups:
         annotations:
           summary: The etcd member {{ $labels.instance }} has replaced damaged files.
           description: Check its disk, then move member/damaged-* out of its data directory.
+          runbook: docs/reference/DATA_INTEGRITY.md#automatic-repair
       - alert: EtcdReclaimHindered
         expr: etcd_server_reclaim_obstacle > 0
         for: 5m
@@ -26,6 +28,7 @@ groups:
         annotations:
           summary: The etcd member {{ $labels.instance }} cannot free enough space ({{ $labels.reason }}).
           description: Run etcdctl doctor for the remedy, before writes fail.
+          runbook: docs/reference/SPACE.md#automatic-reclaim
       - alert: EtcdStorageStalled
         expr: etcd_server_storage_stalled > 0
         for: 1m
@@ -34,3 +37,4 @@ groups:
         annotations:
           summary: The {{ $labels.part }} of etcd member {{ $labels.instance }} hangs or cannot keep up.
           description: Check its disk. The cluster may not survive the failure of another member.
+          runbook: docs/reference/FAILURE_HANDLING.md#a-hung-disk
