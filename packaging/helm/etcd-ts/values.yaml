@@ -1,5 +1,11 @@
 # docs/deploying/HELM.md explains installation, scaling and recovery.
 
+# The objects are named after the release. As a dependency, set one of these before the installation.
+# Names them RELEASE-nameOverride.
+nameOverride: ''
+# Replaces the whole name.
+fullnameOverride: ''
+
 image:
   # Required. Build it with packaging/Dockerfile and push it to your registry.
   repository: ''
@@ -16,7 +22,8 @@ voters:
   initial: 3
   # Ordinals of voters that lost their volume and may replace their old member.
   replace: []
-  # The pause after each pod of a rolling update. It must exceed the time for which DNS caches a pod's old address.
+  # How long a started voter stays unready, which paces rolling updates and node drains.
+  # It must exceed the time for which DNS caches a pod's old address.
   minReadySeconds: 35
   cpu: 500m
   # Request and limit. The heap and the value cache are sized from it.
@@ -58,6 +65,13 @@ tls:
   # A secret with the revocation lists: ca.crl for serverSecret, and peer-ca.crl for peerSecret.
   crlSecret: ''
 
+networkPolicy:
+  # Only members can reach the peer port.
+  enabled: false
+  # The "from" lists of a NetworkPolicy, for the other two ports. An empty list allows every source.
+  clientFrom: []
+  metricsFrom: []
+
 auth:
   # A secret whose entry "password" is root's password. A new cluster enables authentication with it.
   rootSecret: ''
@@ -91,7 +105,7 @@ restore:
 monitoring:
   enabled: false
   labels: {}
-  # The job label of the voters. Defaults to NAMESPACE/RELEASE, with "/etcd" added unless that contains "etcd".
+  # The job label of the voters. Defaults to NAMESPACE/NAME, with "/etcd" added unless that contains "etcd".
   job: ''
 
 ports:
@@ -105,6 +119,7 @@ priorityClassName: ''
 podAnnotations: {}
 podLabels: {}
 # Fields that override the defaults, which meet the restricted Pod Security Standard. null removes a field.
+# The user and the groups are 1000, except on OpenShift, which assigns them.
 podSecurityContext: {}
 securityContext: {}
 extraArgs: []

@@ -11,7 +11,7 @@ image: {{ include "etcd-ts.image" $ | quote }}
 imagePullPolicy: {{ $values.image.pullPolicy }}
 envFrom:
   - configMapRef:
-      name: {{ $.Release.Name }}-membership
+      name: {{ include "etcd-ts.name" $ }}-membership
   {{- with $backup.envSecret }}
   - secretRef:
       name: {{ quote . }}
@@ -23,6 +23,7 @@ env:
   - name: POD_NAME
     valueFrom:
       fieldRef:
+        apiVersion: v1
         fieldPath: metadata.name
   - name: ROLE
     value: {{ $role }}
@@ -65,7 +66,7 @@ env:
   {{- end }}
   {{- with $values.auth.rootSecret }}
   {{- $password := dict "secretKeyRef" (dict "name" . "key" "password") | toJson }}
-  # Not ETCD_ROOT_PASSWORD, because etcd logs the values of unknown ETCD_ variables.
+  # Not ETCD_ROOT_PASSWORD, because etcd warns of unknown ETCD_ variables.
   - name: CHART_ROOT_PASSWORD
     valueFrom: {{ $password }}
   {{- if not $values.auth.joinSecret }}

@@ -3,9 +3,15 @@
 absent, and the templates repeat its default.
 */}}
 
+{{/* The voters' StatefulSet and Service have this name, and the other objects' names start with it. */}}
+{{- define "etcd-ts.name" -}}
+{{ .Values.fullnameOverride | default (list .Release.Name .Values.nameOverride | compact | join "-") }}
+{{- end }}
+
+{{/* The instance is not the release, which can have this chart as a dependency twice. */}}
 {{- define "etcd-ts.selector" -}}
 app.kubernetes.io/name: etcd-ts
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "etcd-ts.name" . | quote }}
 {{- end }}
 
 {{- define "etcd-ts.labels" -}}
@@ -14,7 +20,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "etcd-ts.domain" -}}
-{{ .Release.Name }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "etcd-ts.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
 {{/* Both take a list of the root context and a host. */}}
@@ -63,10 +69,6 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- end }}
 {{- end }}
 
-{{- define "etcd-ts.minReadySeconds" -}}
-{{ dig "minReadySeconds" 35 .Values.voters | int }}
-{{- end }}
-
 {{/* The archive and the point in it that a confirmation restores. */}}
 {{- define "etcd-ts.restorePoint" -}}
 {{- $restore := .Values.restore }}
@@ -111,8 +113,9 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- define "etcd-ts.validate" -}}
 {{- $count := int .Values.voters.count }}
 {{- $initial := int .Values.voters.initial }}
-{{- if not (regexMatch "^[a-z][-a-z0-9]{0,43}$" .Release.Name) }}
-  {{- fail "the release name must start with a letter, have no dots and have at most 44 characters" }}
+{{- $fullname := include "etcd-ts.name" . }}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,42}[a-z0-9])?$" $fullname) }}
+  {{- fail (printf "the name %q must start with a letter, end with a letter or digit, and have at most 44 lower-case letters, digits and hyphens: change the release name, nameOverride or fullnameOverride" $fullname) }}
 {{- end }}
 {{- if lt $count $initial }}
   {{- fail "voters.initial exceeds voters.count: lower it for a new cluster, or set it to 0 for a running one" }}

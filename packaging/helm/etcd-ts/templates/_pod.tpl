@@ -12,13 +12,19 @@
 {{- $member := dict "root" $ "role" $role "group" $group "host" $host "backup" $backup "secrets" $secrets -}}
 metadata:
   labels: {{ include "etcd-ts.strings" (merge (fromYaml $selector) ($values.podLabels | default dict)) }}
-  annotations: {{ include "etcd-ts.strings" $values.podAnnotations }}
+  {{- with $values.podAnnotations }}
+  annotations: {{ include "etcd-ts.strings" . }}
+  {{- end }}
 spec:
   # A Service named etcd would add ETCD_ variables.
   enableServiceLinks: false
   automountServiceAccountToken: false
-  serviceAccountName: {{ quote $values.serviceAccountName }}
-  priorityClassName: {{ quote $values.priorityClassName }}
+  {{- /* The API server drops empty fields, which would then differ from the manifest. */}}
+  {{- range $field, $value := merge (pick $values "serviceAccountName" "priorityClassName") (pick $group "nodeSelector" "tolerations") }}
+  {{- if $value }}
+  {{ $field }}: {{ toJson $value }}
+  {{- end }}
+  {{- end }}
   terminationGracePeriodSeconds: 60
   {{- with $values.image.pullSecrets }}
   imagePullSecrets:
@@ -27,9 +33,11 @@ spec:
     {{- end }}
   {{- end }}
   {{- $defaults := dict "runAsNonRoot" true "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000 "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+  {{- /* OpenShift assigns the IDs from the namespace's range, and rejects others. */}}
+  {{- if $.Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+    {{- $defaults = omit $defaults "runAsUser" "runAsGroup" "fsGroup" }}
+  {{- end }}
   securityContext: {{ include "etcd-ts.override" (list $defaults $values.podSecurityContext) }}
-  nodeSelector: {{ toJson $group.nodeSelector }}
-  tolerations: {{ toJson $group.tolerations }}
   affinity:
     podAntiAffinity:
       {{- if eq $group.antiAffinity "required" }}
@@ -160,9 +168,13 @@ spec:
         failureThreshold: 6
       readinessProbe:
         httpGet: {path: /readyz, port: metrics}
-        {{- /* Older StatefulSet controllers ignore minReadySeconds under the Parallel policy. */}}
-        {{- if and (eq $role "voter") (gt (int $group.count) 1) (semverCompare "<1.34.0-0" $.Capabilities.KubeVersion.Version) }}
-        initialDelaySeconds: {{ include "etcd-ts.minReadySeconds" $ }}
+        {{- /*
+        Pauses a rolling update until DNS caches have dropped the pod's old address. The StatefulSet's
+        minReadySeconds cannot: under the Parallel policy, Kubernetes before 1.34 ignores it, and 1.37
+        deletes all pods at once that have been ready for less.
+        */}}
+        {{- with and (eq $role "voter") (gt (int $group.count) 1) (dig "minReadySeconds" 35 $group | int) }}
+        initialDelaySeconds: {{ . }}
         {{- end }}
         periodSeconds: 3
         timeoutSeconds: 3
@@ -172,7 +184,7 @@ spec:
       emptyDir: {}
     - name: scripts
       configMap:
-        name: {{ $.Release.Name }}-scripts
+        name: {{ include "etcd-ts.name" $ }}-scripts
         defaultMode: 0555
     {{- range $values.extraVolumes }}
     - {{ toJson . }}

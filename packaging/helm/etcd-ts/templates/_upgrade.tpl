@@ -5,15 +5,19 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 {{- define "etcd-ts.checkUpgrade" -}}
 {{- $checksum := last . }}
 {{- $ := first . }}
+{{- $name := include "etcd-ts.name" $ }}
 {{- $live := dict }}
 {{- if and $.Release.IsUpgrade (ne (int $.Values.skipChecksForRevision) (int $.Release.Revision)) }}
-  {{- $live = lookup "apps/v1" "StatefulSet" $.Release.Namespace $.Release.Name }}
+  {{- $live = lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
+  {{- if not $live }}
+    {{- include "etcd-ts.refuse" (list $ (include "etcd-ts.check.name" $)) }}
+  {{- end }}
 {{- end }}
 {{- if $live }}
-  {{- $state := dict "root" $ "live" $live "ready" list "flags" dict }}
+  {{- $state := dict "root" $ "name" $name "live" $live "ready" list "flags" dict }}
   {{- $_ := set $state "restarts" (ne $checksum (dig "annotations" "checksum/pod-template" "" $live.metadata)) }}
   {{- range $ordinal := until (int $live.spec.replicas) }}
-    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $.Release.Name $ordinal) }}
+    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $ordinal) }}
     {{- range dig "status" "conditions" list $pod }}
       {{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) }}
         {{- $_ := set $state "ready" (append $state.ready $ordinal) }}
@@ -34,14 +38,33 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
     {{- $checks = concat $checks (list "peerCa" "bootstrap" "scale" "restart") }}
   {{- end }}
   {{- range $checks }}
-    {{- with include (print "etcd-ts.check." .) $state | trim }}
-      {{- fail (printf "refusing to upgrade %s: %s To skip the checks for this upgrade only, set skipChecksForRevision=%d." $.Release.Name (regexReplaceAll "\\s+" . " ") (int $.Release.Revision)) }}
-    {{- end }}
+    {{- include "etcd-ts.refuse" (list $ (include (print "etcd-ts.check." .) $state)) }}
   {{- end }}
 {{- end }}
 {{- end }}
 
+{{/* Takes a list of the root context and the output of a check. */}}
+{{- define "etcd-ts.refuse" -}}
+{{- $release := (first .).Release }}
+{{- with last . | trim }}
+  {{- fail (printf "refusing to upgrade %s: %s To skip the checks for this upgrade only, set skipChecksForRevision=%d." $release.Name (regexReplaceAll "\\s+" . " ") (int $release.Revision)) }}
+{{- end }}
+{{- end }}
+
 {{/* Each check prints the reason for a refusal, or nothing. */}}
+
+{{- define "etcd-ts.check.name" }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- $labels := .spec.template.metadata.labels }}
+{{- $isVoters := and (eq (get $labels "app.kubernetes.io/name") "etcd-ts") (eq (get $labels "app.kubernetes.io/component") "voter") }}
+{{- $release := dig "annotations" "meta.helm.sh/release-name" "" .metadata }}
+{{- $alias := dig "annotations" "etcd-ts/chart-alias" $.Chart.Name .metadata }}
+{{- if and $isVoters (eq $release $.Release.Name) (eq $alias $.Chart.Name) }}
+  the StatefulSet {{ .metadata.name }} would be replaced by {{ include "etcd-ts.name" $ }}, which starts with empty volumes.
+  Set fullnameOverride={{ .metadata.name }}. To rename a cluster, install a second one and copy the data with etcdctl migrate.
+{{- end }}
+{{- end }}
+{{- end }}
 
 {{- define "etcd-ts.check.peerUrl" }}
 {{- $old := get .flags "--initial-advertise-peer-urls" }}
@@ -74,7 +97,7 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 
 {{- define "etcd-ts.check.bootstrap" }}
 {{- $ := .root }}
-{{- $old := lookup "v1" "ConfigMap" $.Release.Namespace (print $.Release.Name "-membership") | dig "data" "INITIAL_VOTERS" "0" }}
+{{- $old := lookup "v1" "ConfigMap" $.Release.Namespace (print .name "-membership") | dig "data" "INITIAL_VOTERS" "0" }}
 {{- if and $.Values.voters.initial (ne (int $old) (int $.Values.voters.initial)) }}
   voters.initial would change from {{ $old }} to {{ $.Values.voters.initial }}, but the cluster has already been bootstrapped.
   Set voters.initial=0, and scale with voters.count.
@@ -94,7 +117,7 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
   First run etcdctl member remove for each voter with an ordinal of {{ $count }} or more, one at a time, and wait until
   only the others are ready. The ready ordinals are {{ join ", " .ready }}.
 {{- end }}
-{{- $replicas := lookup "apps/v1" "StatefulSet" $.Release.Namespace (print $.Release.Name "-replica") | dig "spec" "replicas" 0 }}
+{{- $replicas := lookup "apps/v1" "StatefulSet" $.Release.Namespace (print .name "-replica") | dig "spec" "replicas" 0 }}
 {{- if and (ne (int (get .flags "--max-learners")) (int $.Values.maxLearners)) (or (gt $count $old) (gt (int $.Values.replicas.count) (int $replicas))) }}
   members would join while they disagree on the learner limit. Change maxLearners first, and the count after that rollout.
 {{- end }}
@@ -103,12 +126,12 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 {{- define "etcd-ts.check.restart" }}
 {{- $ := .root }}
 {{- $count := int (min $.Values.voters.count .live.spec.replicas) }}
-{{- /* The controller deletes the highest ordinal first, whatever the state of the lower ones. */}}
+{{- /* Before Kubernetes 1.37, the controller deletes the highest ordinal first, whatever the state of the lower ones. */}}
 {{- $down := list }}
 {{- $ready := .ready }}
 {{- range until (int (sub $count 1)) }}
   {{- if not (has . $ready) }}
-    {{- $down = append $down (printf "%s-%d" $.Release.Name .) }}
+    {{- $down = append $down (printf "%s-%d" (include "etcd-ts.name" $) .) }}
   {{- end }}
 {{- end }}
 {{- if and .restarts $down (le (sub $count (add1 (len $down))) (div $count 2)) }}

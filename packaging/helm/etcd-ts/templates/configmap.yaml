@@ -2,7 +2,7 @@
 {{- $initial := list }}
 {{- $endpoints := list }}
 {{- range $ordinal := until (int .Values.voters.count) }}
-  {{- $pod := printf "%s-%d" $.Release.Name $ordinal }}
+  {{- $pod := printf "%s-%d" (include "etcd-ts.name" $) $ordinal }}
   {{- $host := printf "%s.%s" $pod (include "etcd-ts.domain" $) }}
   {{- $endpoints = append $endpoints (include "etcd-ts.clientUrl" (list $ $host)) }}
   {{- if lt $ordinal (int $.Values.voters.initial) }}
@@ -13,7 +13,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-membership
+  name: {{ include "etcd-ts.name" . }}-membership
   labels: {{- include "etcd-ts.labels" . | nindent 4 }}
 data:
   INITIAL_VOTERS: {{ .Values.voters.initial | quote }}
@@ -24,7 +24,7 @@ data:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-scripts
+  name: {{ include "etcd-ts.name" . }}-scripts
   labels: {{- include "etcd-ts.labels" . | nindent 4 }}
 data:
   etcdctl: | {{- .Files.Get "scripts/etcdctl.sh" | trim | nindent 4 }}

@@ -4,7 +4,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ $.Release.Name }}-{{ $role }}
+  name: {{ include "etcd-ts.name" $ }}-{{ $role }}
   labels: {{- include "etcd-ts.labels" $ | nindent 4 }}
 spec:
   {{- /* Two voters need each other for a quorum. */}}

@@ -1,13 +1,13 @@
 {{- if .Values.monitoring.enabled }}
 {{- /* etcd's dashboard and alerts select job=~".*etcd.*". */}}
-{{- $name := printf "%s/%s" .Release.Namespace .Release.Name }}
+{{- $name := printf "%s/%s" .Release.Namespace (include "etcd-ts.name" .) }}
 {{- $name = .Values.monitoring.job | default (contains "etcd" $name | ternary $name (print $name "/etcd")) }}
 {{- $job := printf "{job=~\"%s(/replicas)?\"}" $name }}
 {{- $labels := merge (include "etcd-ts.labels" . | fromYaml) .Values.monitoring.labels }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "etcd-ts.name" . }}
   labels: {{- toYaml $labels | nindent 4 }}
 spec:
   selector:
@@ -30,7 +30,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "etcd-ts.name" . }}
   labels: {{- toYaml $labels | nindent 4 }}
 spec:
   groups:
@@ -41,38 +41,44 @@ spec:
           for: 5m
           labels: {severity: critical}
           annotations:
-            summary: A voter of {{ .Release.Namespace }}/{{ .Release.Name }} is down. Run etcdctl doctor.
+            summary: A voter of {{ .Release.Namespace }}/{{ include "etcd-ts.name" . }} is down. Run etcdctl doctor.
+            runbook: docs/deploying/HELM.md#a-pod-is-not-ready
         - alert: EtcdNoLeader
           expr: etcd_server_has_leader{{ $job }} == 0
           for: 1m
           labels: {severity: critical}
           annotations:
             summary: The member has no leader, so its writes and linearizable reads fail.
+            runbook: docs/deploying/HELM.md#recover-from-quorum-loss
         - alert: EtcdFrequentElections
           expr: increase(etcd_server_leader_changes_seen_total{{ $job }}[15m]) >= 4
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: The leader changes often. Check disk and network latency.
+            runbook: docs/operating/FAILOVER.md#find-out-what-happened
         - alert: EtcdSlowDisk
           expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{{ $job }}[5m])) > 0.5
           for: 10m
           labels: {severity: warning}
           annotations:
             summary: WAL syncs are slow, and every write waits for them.
+            runbook: docs/reference/FAILURE_HANDLING.md#a-slow-disk
         - alert: EtcdNearQuota
           expr: etcd_mvcc_db_total_size_in_bytes{{ $job }} / etcd_server_quota_backend_bytes{{ $job }} > 0.85
           for: 10m
           labels: {severity: critical}
           annotations:
             summary: The database is near its quota. Run etcdctl du, then compact or raise quotaMiB.
+            runbook: docs/operating/OPERATIONS.md#compaction-defragmentation-and-quota
         {{- if .Values.replicas.count }}
         - alert: EtcdReplicaUnavailable
           expr: (count(etcd_server_read_replica_lag_seconds{{ $job }} < 5) or vector(0)) < {{ .Values.replicas.count }}
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A read replica of {{ .Release.Namespace }}/{{ .Release.Name }} is down or lagging.
+            summary: A read replica of {{ .Release.Namespace }}/{{ include "etcd-ts.name" . }} is down or lagging.
+            runbook: docs/reference/READ_REPLICAS.md#lag-and-partitions
         {{- end }}
         {{- /* The packaged rules, with a job selector on each metric. Only voters back up. */}}
         {{- $selectors := dict "certificate" $job "disk" $job }}
@@ -90,7 +96,8 @@ spec:
           for: {{ .for }}
           labels: {{ toJson .labels }}
           annotations:
-            summary: The backup of {{ $.Release.Namespace }}/{{ $.Release.Name }} lacks recent writes. Check the log of the leader.
+            summary: The backup of {{ $.Release.Namespace }}/{{ include "etcd-ts.name" $ }} lacks recent writes. Check the log of the leader.
+            runbook: {{ .annotations.runbook }}
         {{- else }}
         {{- list . | toYaml | nindent 8 }}
         {{- end }}

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-members
+  name: {{ include "etcd-ts.name" . }}-members
   labels: {{- include "etcd-ts.labels" . | nindent 4 }}
 spec:
   clusterIP: None
@@ -19,7 +19,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $.Release.Name }}{{ if eq $role "replica" }}-replica{{ end }}
+  name: {{ include "etcd-ts.name" $ }}{{ if eq $role "replica" }}-replica{{ end }}
   labels: {{- include "etcd-ts.labels" $ | nindent 4 }}
 spec:
   selector: {{- include "etcd-ts.selector" $ | nindent 4 }}

@@ -10,28 +10,29 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $.Release.Name }}{{ if eq $role "replica" }}-replica{{ end }}
+  name: {{ include "etcd-ts.name" $ }}{{ if eq $role "replica" }}-replica{{ end }}
   labels: {{- include "etcd-ts.labels" $ | nindent 4 }}
   annotations:
     checksum/pod-template: {{ quote $checksum }}
+    etcd-ts/chart-alias: {{ quote $.Chart.Name }}
 spec:
-  serviceName: {{ $.Release.Name }}-members
+  serviceName: {{ include "etcd-ts.name" $ }}-members
   replicas: {{ $group.count }}
   # No member is ready before a quorum has started.
   podManagementPolicy: Parallel
-  {{- if eq $role "voter" }}
-  # A restarted voter is ready before DNS caches have dropped its old address.
-  minReadySeconds: {{ include "etcd-ts.minReadySeconds" $ }}
-  {{- end }}
   selector:
     matchLabels: {{- include "etcd-ts.selector" $ | nindent 6 }}
       app.kubernetes.io/component: {{ $role }}
   template: {{- $pod | nindent 4 }}
   volumeClaimTemplates:
-    - metadata:
+    # The API server adds these defaults, and Argo CD compares the list as a whole.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
+        volumeMode: Filesystem
         {{- with $group.storageClass }}
         storageClassName: {{ quote . }}
         {{- end }}
