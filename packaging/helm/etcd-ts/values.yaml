@@ -88,6 +88,11 @@ backup:
   # A secret whose entry "key" encrypts the archive.
   keySecret: ''
 
+# Starts a new cluster from a surviving volume, a snapshot file or the backup, and keeps the old data.
+recovery:
+  # A new name for each incident. Pods then wait for your "recovery start". It can stay set afterwards.
+  id: ''
+
 # Restores a new installation from a backup, with the claim and the secrets of the section above.
 restore:
   # The first voter then waits for a confirmation whenever its volume is empty.

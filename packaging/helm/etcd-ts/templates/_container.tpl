@@ -1,4 +1,4 @@
-{{/* The fields that the member's container shares with the one that restores it. */}}
+{{/* The fields that the member's container shares with the init containers. */}}
 {{- define "etcd-ts.container" -}}
 {{- $role := .role }}
 {{- $group := .group }}
@@ -33,9 +33,9 @@ env:
     value: {{ include "etcd-ts.clientUrl" (list $ $host) }}
   - name: METRICS_PORT
     value: {{ int $values.ports.metrics | quote }}
-  {{- with .restorePoint }}
-  - name: RESTORE_POINT
-    value: {{ quote . }}
+  {{- range $name, $value := .variables }}
+  - name: {{ $name }}
+    value: {{ quote $value }}
   {{- end }}
   {{- $heap := dict "name" "NODE_OPTIONS" "value" (printf "--max-old-space-size=%d" (div $group.memoryMiB 2)) }}
   {{- range $variable := $values.extraEnv }}

@@ -69,6 +69,10 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- end }}
 {{- end }}
 
+{{- define "etcd-ts.recoveryId" -}}
+{{ with (.Values.recovery | default dict).id }}{{ include "etcd-ts.text" . }}{{ end }}
+{{- end }}
+
 {{/* The archive and the point in it that a confirmation restores. */}}
 {{- define "etcd-ts.restorePoint" -}}
 {{- $restore := .Values.restore }}
@@ -168,6 +172,14 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
   {{- end }}
 {{- end }}
 {{- $restore := .Values.restore | default dict }}
+{{- if include "etcd-ts.recoveryId" . }}
+  {{- if $initial }}
+    {{- fail "recovery.id requires voters.initial=0, so that the other voters join the recovered one" }}
+  {{- end }}
+  {{- if $restore.enabled }}
+    {{- fail "recovery.id and restore.enabled cannot be combined: clear the one that you no longer need" }}
+  {{- end }}
+{{- end }}
 {{- if $restore.enabled }}
   {{- $url := $restore.url | default .Values.backup.url | required "restore.enabled requires restore.url or backup.url" }}
   {{- if $initial }}

@@ -6,7 +6,8 @@
 {{- $values := $.Values }}
 {{- $host := printf "$(POD_NAME).%s" (include "etcd-ts.domain" $) }}
 {{- $restore := eq $role "voter" | ternary ($values.restore | default dict) dict }}
-{{- $backup := and (eq $role "voter") (not (empty (or $values.backup.url $restore.enabled))) | ternary $values.backup dict }}
+{{- $recoveryId := include "etcd-ts.recoveryId" $ }}
+{{- $backup := and (eq $role "voter") (not (empty (or $values.backup.url $restore.enabled $recoveryId))) | ternary $values.backup dict }}
 {{- $secrets := dict "server-tls" $values.tls.serverSecret "peer-tls" $values.tls.peerSecret "crl" $values.tls.crlSecret "backup-key" $backup.keySecret }}
 {{- $selector := printf "%s\napp.kubernetes.io/component: %s" (include "etcd-ts.selector" $) $role }}
 {{- $member := dict "root" $ "role" $role "group" $group "host" $host "backup" $backup "secrets" $secrets -}}
@@ -54,10 +55,20 @@ spec:
             labelSelector:
               matchLabels: {{- $selector | nindent 16 }}
         {{- end }}
-  {{- if $restore.enabled }}
+  {{- if $recoveryId }}
+  {{- $variables := dict "RECOVERY_ID" $recoveryId "PEER_URL" (include "etcd-ts.peerUrl" (list $ $host)) }}
+  {{- with $backup.url }}
+    {{- $_ := set $variables "BACKUP_URL" . }}
+  {{- end }}
+  initContainers:
+    - name: recovery
+      {{- include "etcd-ts.container" (set (omit $member) "variables" $variables) | nindent 6 }}
+      command: [recovery]
+      args: [wait]
+  {{- else if $restore.enabled }}
   initContainers:
     - name: restore
-      {{- include "etcd-ts.container" (set (omit $member) "restorePoint" (include "etcd-ts.restorePoint" $)) | nindent 6 }}
+      {{- include "etcd-ts.container" (set (omit $member) "variables" (dict "RESTORE_POINT" (include "etcd-ts.restorePoint" $))) | nindent 6 }}
       command:
         - /bin/sh
         - -euc
@@ -185,7 +196,7 @@ spec:
     - name: scripts
       configMap:
         name: {{ include "etcd-ts.name" $ }}-scripts
-        defaultMode: 0555
+        defaultMode: 365 # 0555
     {{- range $values.extraVolumes }}
     - {{ toJson . }}
     {{- end }}

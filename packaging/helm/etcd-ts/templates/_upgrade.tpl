@@ -103,7 +103,7 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
   Set voters.initial=0, and scale with voters.count.
 {{- else if and ($.Values.restore | default dict).enabled (not (contains "/tmp/confirm-restore" (toJson .live.spec.template))) }}
   the cluster is running, and a restore never overwrites data.
-  Install a second release with restore.enabled, or uninstall this one and delete its claims first.
+  Install a second release with restore.enabled, or replace the data of this one with recovery.id.
 {{- end }}
 {{- end }}
 

@@ -28,3 +28,4 @@ metadata:
   labels: {{- include "etcd-ts.labels" . | nindent 4 }}
 data:
   etcdctl: | {{- .Files.Get "scripts/etcdctl.sh" | trim | nindent 4 }}
+  recovery: | {{- .Files.Get "scripts/recovery.cjs" | trim | nindent 4 }}
