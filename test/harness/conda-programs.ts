@@ -11,8 +11,11 @@ const INSTALL_TIMEOUT_MS = 600_000;
 
 /** Path of the program; undefined (with one line) where it is not to be had. */
 export function findCondaProgram(name: string, spec: string): string | undefined {
-  const found = findTool(name);
-  if (found !== undefined) return found;
+  return findTool(name) ?? findCondaRelease(name, spec);
+}
+
+/** Ignores the machine's own program, for a test that depends on the version. */
+export function findCondaRelease(name: string, spec: string): string | undefined {
   const folder = join(ROOT, 'interop', 'bin', `conda-${spec.replace('=', '-')}`);
   const program = join(folder, 'bin', name);
   return existsSync(program) ? program : buildAlone(() => installed(name, spec, folder));

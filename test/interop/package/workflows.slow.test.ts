@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
+import { SERVER_VERSION, versionText } from '../../../src/base/version.js';
 import { findCondaProgram } from '../../harness/conda-programs.js';
 import { MANIFEST, run } from '../../harness/installed-package.js';
 import { ROOT } from '../../harness/oracles.js';
@@ -31,6 +32,14 @@ test('a release waits for every tier, the other platforms and the audit', () => 
   const release = parse(read('.github/workflows/release.yml')).jobs;
   assert.equal(release.test.uses, './.github/workflows/ci.yml');
   assert.ok(release.publish.needs.includes('test'));
+});
+
+test("the tag for kubeadm starts with the server's etcd version", () => {
+  const prefix = `${versionText(SERVER_VERSION)}-etcd-ts.`;
+  assert.ok(read('.github/workflows/release.yml').includes(`/etcd:${prefix}$version"`));
+  assert.ok(
+    read('docs/deploying/CONTAINERS.md').includes(`imageTag: ${prefix}${MANIFEST.version}\n`),
+  );
 });
 
 test('the container has the git history, a memory cgroup and a disk for /tmp', () => {

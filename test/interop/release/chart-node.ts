@@ -18,7 +18,7 @@ import { startRegistry, useOwnBuildah } from './registry.js';
 const VOLUMES = 40;
 
 // Everything is installed first, because the node has no network.
-export const PREVIOUS = previousRelease() ?? assert.fail('the git history is needed');
+const PREVIOUS = previousRelease() ?? assert.fail('the git history is needed');
 const go = findOracles() ?? assert.fail('Go is needed to build Go etcd');
 const helm = findCondaProgram('helm', 'kubernetes-helm=4.2.0') ?? assert.fail('Helm is missing');
 const image = buildImage('nonroot');
@@ -48,6 +48,7 @@ export async function startChartNode(t: TestContext): Promise<Record<string, str
   writeFileSync('/run/values.json', JSON.stringify(values));
   return {
     PATH: `${dirname(helm)}:${dirname(KUBECTL)}:${process.env.PATH}`,
+    ON_CHART_NODE: 'true',
     HOME: folder,
     KUBECONFIG,
     IMAGE: repository,

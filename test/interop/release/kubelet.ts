@@ -6,12 +6,21 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
+import { SERVER_VERSION, versionText } from '../../../src/base/version.js';
 import { findCondaProgram } from '../../harness/conda-programs.js';
 import { eventually } from '../../harness/eventually.js';
 import { MANIFEST } from '../../harness/installed-package.js';
 import { findOracles, ROOT } from '../../harness/oracles.js';
 import { outputOf } from '../../harness/program-output.js';
-import { createVolume, ETCD_MANIFEST, GO_TAG, KUBECONFIG, kubectl, startNode } from './kubernetes-node.js';
+import {
+  createVolume,
+  ETCD_MANIFEST,
+  GO_TAG,
+  KUBECONFIG,
+  kubectl,
+  startNode,
+  writeEtcdManifest,
+} from './kubernetes-node.js';
 import { pushSystemImages } from './node-images.js';
 import { enterNode, NODE_NAME } from './node-namespaces.js';
 import { startRegistry, useOwnBuildah } from './registry.js';
@@ -24,6 +33,7 @@ const HELM = findCondaProgram('helm', 'kubernetes-helm=4.2.0') ?? assert.fail('H
 const folder = await enterNode();
 
 const ETCD_POD = `--namespace=kube-system etcd-${NODE_NAME}`;
+const KUBEADM_TAG = `${versionText(SERVER_VERSION)}-etcd-ts.${version}`;
 const PKI = '/etc/kubernetes/pki/etcd';
 const ETCD_TLS = `--cacert=${PKI}/ca.crt --cert=${PKI}/server.crt --key=${PKI}/server.key`;
 const HELM_ENV = { HOME: folder, PATH: `${dirname(HELM)}:${process.env.PATH}`, KUBECONFIG };
@@ -48,12 +58,15 @@ function helm(args: string): string {
   return outputOf(HELM, args.split(' '), { env: { ...process.env, ...HELM_ENV } });
 }
 
-/** Changes only the image in kubeadm's manifest, and waits until the new pod is ready. */
-async function switchStaticPod(image: string): Promise<void> {
+/** Changes only the image in kubeadm's manifest. */
+function changeImage(image: string): void {
   const manifest = readFileSync(ETCD_MANIFEST, 'utf8').replace(/image: .*/, `image: ${image}`);
   // The kubelet would also run a temporary file in its own folder.
   writeFileSync('/etc/kubernetes/etcd.yaml', manifest);
   renameSync('/etc/kubernetes/etcd.yaml', ETCD_MANIFEST);
+}
+
+async function untilStaticPodRuns(image: string): Promise<void> {
   // Two waits, because each can take a minute: the kubelet's requests hang while etcd is down.
   const containers = () => outputOf('ctr', ['--namespace=k8s.io', 'containers', 'list']);
   await eventually(() => assert.ok(containers().includes(`${image} `), containers()), 1000);
@@ -74,10 +87,13 @@ test('on a kubelet', async (t) => {
   await startNode(t, registry);
 
   await t.test("kubeadm's static pod switches from Go etcd, back, and again", async () => {
-    const ours = `${repository}:${version}`;
+    const ours = `${repository}/etcd:${KUBEADM_TAG}`;
     const names: string[] = [];
     for (const image of [`${registry}/etcd:${GO_TAG}`, ours, `${registry}/etcd:${GO_TAG}`, ours]) {
-      await switchStaticPod(image);
+      // The last time, kubeadm chooses the flags for the release's tag.
+      if (names.length === 3) writeEtcdManifest(repository, KUBEADM_TAG);
+      else changeImage(image);
+      await untilStaticPodRuns(image);
       const about = kubectl(`exec ${ETCD_POD} -- etcd --version`);
       assert.equal(about.includes(`etcd-ts Release: ${version}`), image === ours);
       names.push(`step-${names.length}`);

@@ -22,7 +22,8 @@ export const GO_TAG = '3.7.0-local';
 const missing = (name: string): never => assert.fail(`cannot install ${name} from conda-forge`);
 /** The package kubernetes-server includes kubernetes-node, which has the kubelet and kubeadm. */
 const BIN = dirname(findApiServer() ?? missing('Kubernetes'));
-export const KUBECTL = findCondaProgram('kubectl', 'kubernetes-client=1.34.3') ?? missing('kubectl');
+export const KUBECTL =
+  findCondaProgram('kubectl', 'kubernetes-client=1.34.3') ?? missing('kubectl');
 const COREDNS = findCondaProgram('coredns', 'coredns=1.8.4') ?? missing('CoreDNS');
 
 export function kubectl(args: string, input?: object): string {
@@ -56,7 +57,7 @@ export async function startNode(t: TestContext, registry: string): Promise<void>
   const loop = ['sh', '-c', 'while :; do "$@"; sleep 1; done', 'sh'];
   const start = (name: string, ...command: readonly string[]): void =>
     startServer(t, `/var/log/${name}.log`, [...loop, ...command]);
-  const config = kubeadmConfig(registry);
+  const config = kubeadmConfig(registry, GO_TAG);
   for (const phase of ['certs all', 'kubeconfig all', 'etcd local', 'control-plane all'])
     outputOf(join(BIN, 'kubeadm'), ['init', 'phase', ...phase.split(' '), `--config=${config}`]);
   const [apiServer, ...controllers] = ['apiserver', 'controller-manager', 'scheduler'].map(
@@ -82,7 +83,13 @@ export async function startNode(t: TestContext, registry: string): Promise<void>
   await eventually(() => kubectl(`wait --for=condition=Ready node/${NODE_NAME}`), 1000);
 }
 
-function kubeadmConfig(registry: string): string {
+/** Lets kubeadm write the static pod for the image `repository`/etcd:`tag`. */
+export function writeEtcdManifest(repository: string, tag: string): void {
+  const config = `--config=${kubeadmConfig(repository, tag)}`;
+  outputOf(join(BIN, 'kubeadm'), ['init', 'phase', 'etcd', 'local', config]);
+}
+
+function kubeadmConfig(imageRepository: string, imageTag: string): string {
   const apiVersion = 'kubeadm.k8s.io/v1beta4';
   const kubernetesVersion = outputOf(join(BIN, 'kubeadm'), ['version', '--output=short']).trim();
   const documents = [
@@ -91,7 +98,7 @@ function kubeadmConfig(registry: string): string {
       apiVersion,
       kind: 'ClusterConfiguration',
       kubernetesVersion,
-      etcd: { local: { imageRepository: registry, imageTag: GO_TAG } },
+      etcd: { local: { imageRepository, imageTag } },
     },
   ];
   return write('/run/kubeadm.yaml', documents.map((one) => JSON.stringify(one)).join('\n---\n'));

@@ -13,7 +13,12 @@ export function pushSystemImages(
   registry: string,
   go: { readonly etcd: string; readonly etcdctl: string },
 ): void {
-  pushImage(buildah, `${registry}/pause:latest`, ['/bin/sleep'], '--entrypoint=["sleep","infinity"]');
+  pushImage(
+    buildah,
+    `${registry}/pause:latest`,
+    ['/bin/sleep'],
+    '--entrypoint=["sleep","infinity"]',
+  );
   pushImage(buildah, `${registry}/etcd:${GO_TAG}`, [go.etcd, go.etcdctl]);
 }
 
@@ -26,7 +31,13 @@ export function pushCheckouts(
   const base = buildah('from', 'scratch');
   outputOf('cp', ['-a', `${rootfs}/.`, buildah('mount', base)]);
   const variables = (config.Env ?? []).map((variable) => `--env=${variable}`);
-  buildah('config', `--user=${config.User}`, `--workingdir=${config.WorkingDir}`, ...variables, base);
+  buildah(
+    'config',
+    `--user=${config.User}`,
+    `--workingdir=${config.WorkingDir}`,
+    ...variables,
+    base,
+  );
   const id = buildah('commit', '--rm', '--quiet', base);
   for (const [name, checkout] of Object.entries(checkouts)) {
     const container = buildah('from', '--pull-never', id);

@@ -208,6 +208,7 @@ async function testMove(t: TestContext, cluster: KubernetesCluster): Promise<voi
   const lease = await source.grantLease(3600);
   await source.kv.put('/app/key', 'first');
   await source.kv.put('/app/key', 'second', { lease });
+  await source.kv.put('/app/changed', 'old');
   const before = await source.kv.get('/app/key');
   for (const [user, secret] of [
     ['root', PASSWORD],
@@ -221,7 +222,7 @@ async function testMove(t: TestContext, cluster: KubernetesCluster): Promise<voi
   await source.auth.enable();
 
   const output = await runCommands(db, quick(commandsOf('BITNAMI.md', 'Move the data')));
-  assert.match(output, /("Revision" : 3\n"Count" : 1\n){2}/);
+  assert.match(output, /("Revision" : 4\n"Count" : 2\n){2}/);
   await db.untilRolledOut();
   assert.ok(db.pods().every(({ manifest }) => manifest.spec.initContainers === undefined));
   const endpoints = db.pods().map(({ sandbox }) => `${sandbox.address}:2379`);
@@ -232,4 +233,12 @@ async function testMove(t: TestContext, cluster: KubernetesCluster): Promise<voi
   assert.equal((await app.kv.get('/app/key', { revision: 2 })).text, 'first');
   await assert.rejects(app.kv.get('/other'), /permission denied/);
   assert.equal((await app.members.list()).length, 3);
+
+  await app.kv.put('/app/changed', 'new');
+  await app.kv.delete('/app/key');
+  await runCommands(db, commandsOf('BITNAMI.md', 'Go back'));
+  const back = new Client({ endpoints: old.clientUrl, account, timeoutMs: 60_000 });
+  t.after(() => back.close());
+  assert.equal((await back.kv.get('/app/changed')).text, 'new');
+  assert.equal(await back.kv.get('/app/key'), undefined);
 }

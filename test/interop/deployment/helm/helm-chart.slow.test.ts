@@ -6,7 +6,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
-import { CHART, CHART_0_2_0, helm, skipWithoutHelm as skip } from './helm.js';
+import { CHART, CHART_0_2_0, CHART_0_6_0, helm, skipWithoutHelm as skip } from './helm.js';
 import type { Manifest } from './running-pod.js';
 import { findCondaProgram } from '../../../harness/conda-programs.js';
 import { temporaryFolder } from '../../../harness/folders.js';
@@ -17,6 +17,7 @@ const PROMTOOL = findCondaProgram('promtool', 'prometheus');
 const withPromtool = { skip: skip || requireTool('promtool', PROMTOOL !== undefined) };
 const IMAGE = 'image.repository=etcd-ts';
 const RESTORE = 'restore.enabled=true,voters.initial=0';
+const RECOVERY = 'recovery.id=first,voters.initial=0';
 /** Only values that chart 0.2.0 has too. */
 const EVERYTHING = [
   'tls.serverSecret=server,tls.peerSecret=peer,auth.joinSecret=account,autoCompactionRetention=1h',
@@ -65,6 +66,11 @@ test('the chart passes helm lint and rejects unsafe values', { skip }, async () 
     ['voters.memoryMiB=64', /memoryMiB/],
     ['voters.cuont=5', /cuont/],
     ['podLabels.app\\.kubernetes\\.io/name=x', /podLabels cannot set/],
+    ['fullnameOverride=Shop', /the name "Shop" must/],
+    [`nameOverride=${'a'.repeat(42)}`, /at most 44/],
+    ['recovery.id=first', /recovery.id requires voters.initial=0/],
+    ['recovery.id=../a,voters.initial=0', /recovery.id.*pattern/],
+    [`${RECOVERY},${RESTORE}`, /recovery.id and restore.enabled cannot/],
     [RESTORE, /requires restore.url or backup.url/],
     ['restore.enabled=true,restore.url=s3://b', /requires voters.initial=0/],
     [`${RESTORE},restore.url=file:///backup`, /requires backup.claimName/],
@@ -128,25 +134,74 @@ test('a release of chart 0.2.0 keeps its immutable fields', { skip }, async () =
     specsOf(await render(EVERYTHING, chart), 'StatefulSet').map(
       ({ replicas: _replicas, template: _template, minReadySeconds: _seconds, ...rest }) => rest,
     );
-  assert.deepEqual(await immutable(CHART), await immutable(CHART_0_2_0));
+  const old = await immutable(CHART_0_2_0);
+  // The API server's defaults.
+  for (const claim of old.flatMap(({ volumeClaimTemplates }) => volumeClaimTemplates)) {
+    Object.assign(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim' });
+    claim.spec.volumeMode = 'Filesystem';
+  }
+  assert.deepEqual(await immutable(CHART), old);
 });
 
-test('--reuse-values from chart 0.2.0 gets the defaults of the new values', { skip }, async (t) => {
+test('--reuse-values from an old chart gets the defaults of the new values', {
+  skip,
+}, async (t) => {
   const reused = temporaryFolder(t, 'chart');
   cpSync(CHART, reused, { recursive: true });
-  writeFileSync(join(reused, 'values.yaml'), await helm(['show', 'values', CHART_0_2_0]));
-  for (const values of [EVERYTHING, [...EVERYTHING, RESTORE]]) {
-    assert.deepEqual(await render(values, reused), await render(values));
+  for (const old of [CHART_0_2_0, CHART_0_6_0]) {
+    writeFileSync(join(reused, 'values.yaml'), await helm(['show', 'values', old]));
+    for (const more of [[], [RESTORE], [RECOVERY, 'networkPolicy.enabled=true']]) {
+      const values = [...EVERYTHING, ...more];
+      assert.deepEqual(await render(values, reused), await render(values));
+    }
   }
 });
 
-test('a rolling update outlasts a 30 s DNS cache on old Kubernetes too', { skip }, async () => {
-  const delays = async (version: string) => {
-    const { minReadySeconds, template } = await voters(`--kube-version=${version}`);
+test('only the readiness delay paces a rolling update, on every Kubernetes', { skip }, async () => {
+  const delays = async (value: string) => {
+    const { minReadySeconds, template } = await voters(value);
     return [minReadySeconds, template.spec.containers[0].readinessProbe.initialDelaySeconds];
   };
-  assert.deepEqual(await delays('1.34.3'), [35, undefined]);
-  assert.deepEqual(await delays('1.27.4-eks-1'), [35, 35]);
+  for (const version of ['1.27.4-eks-1', '1.34.3', '1.37.0'])
+    assert.deepEqual(await delays(`--kube-version=${version}`), [undefined, 35]);
+  assert.deepEqual(await delays('voters.minReadySeconds=70'), [undefined, 70]);
+  assert.deepEqual(await delays('voters.count=1,voters.initial=1'), [undefined, undefined]);
+});
+
+test("an override replaces the release's name everywhere", { skip }, async () => {
+  for (const mode of [RESTORE, RECOVERY]) {
+    const values = [IMAGE, ...EVERYTHING, mode, 'networkPolicy.enabled=true'];
+    const output = async (release: string, ...more: string[]) => {
+      const text = await helm(
+        ['install', release, CHART, '--dry-run=client'],
+        [...values, ...more],
+      );
+      return text.slice(text.indexOf('MANIFEST:'));
+    };
+    const expected = await output('shop-store');
+    assert.equal(await output('shop', 'nameOverride=store'), expected);
+    assert.equal(await output('1.a', 'nameOverride=b,fullnameOverride=shop-store'), expected);
+  }
+});
+
+test('the notes warn of an open peer port, and if nothing compacts', { skip }, async () => {
+  for (const value of ['tls.serverSecret=a,auth.rootSecret=b', 'autoCompactionRetention=0h'])
+    assert.match(await notes(value), /reach the peer port.*Nothing compacts/s);
+  for (const value of [
+    'tls.peerSecret=a,autoCompactionRetention=1h',
+    'networkPolicy.enabled=true,autoReclaim=true',
+    'tls.peerSecret=a,extraArgs={--auto-compaction-retention=1h}',
+  ]) {
+    assert.doesNotMatch(await notes(value), /peer port|compacts/);
+  }
+  assert.doesNotMatch(JSON.stringify(await voters()), /--auto-(compaction|reclaim)/);
+});
+
+// test/documents/links.test.ts checks that these sections exist.
+test('each alert names a section of the manual', { skip }, async () => {
+  const [{ rules }] = specsOf(await render(EVERYTHING), 'PrometheusRule')[0].groups;
+  for (const { alert, annotations } of rules)
+    assert.match(annotations.runbook ?? '', /^docs\/[\w/]+\.md#[\w-]+$/, alert);
 });
 
 test('the image is named by its tag, a number or a digest', { skip }, async () => {

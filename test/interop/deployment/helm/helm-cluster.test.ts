@@ -4,8 +4,6 @@
 // DNS_CACHE_SECONDS=30 runs with CoreDNS's default and the chart's default minReadySeconds.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { CHART, CHART_0_2_0, skipWithoutHelm } from './helm.js';
 import { Release } from './helm-release.js';
@@ -13,14 +11,13 @@ import { buildImage, skipWithoutImages } from '../../../harness/image.js';
 import { KubernetesCluster } from './kubernetes-cluster.js';
 import { enterOwnNamespaces } from '../../../harness/own-namespaces.js';
 import { requireTool } from '../../../harness/required-tools.js';
-import { Authority } from '../../../harness/authority.js';
+import { createSecretsAndClaim, PASSWORD, step } from './release-steps.js';
 import { eventually, until } from '../../../harness/eventually.js';
 import { findApiServer } from '../../../harness/kube-apiserver.js';
 
 const DNS_CACHE_SECONDS = Number(process.env.DNS_CACHE_SECONDS ?? 6);
 const MIN_READY =
   DNS_CACHE_SECONDS === 30 ? [] : [`voters.minReadySeconds=${DNS_CACHE_SECONDS + 1}`];
-const PASSWORD = 'a $(secret) "password"';
 const ROOT_USER = `--user=root:${PASSWORD}`;
 const CONFIRM = ['touch', '/tmp/confirm-restore'];
 const SECURE = [
@@ -44,16 +41,6 @@ test('the chart in a cluster', { skip, concurrency: true }, async (t) => {
     t.test('a release with TLS', { concurrency: 1 }, (t) => testSecureRelease(t, cluster)),
   ]);
 });
-
-/** A subtest that ends the sequence if it fails, because the later ones build on it. */
-async function step(t: TestContext, name: string, run: () => Promise<void>): Promise<void> {
-  let hasPassed = false;
-  await t.test(name, async () => {
-    await run();
-    hasPassed = true;
-  });
-  assert.ok(hasPassed, name);
-}
 
 async function membersOf(db: Release, pod: string): Promise<Record<string, string>> {
   const list = await eventually(() => db.exec(pod, 'etcdctl', 'member', 'list'));
@@ -214,7 +201,7 @@ async function testSecureRelease(t: TestContext, cluster: KubernetesCluster): Pr
       assert.equal((await db.call('GET', 'persistentvolumeclaims')).items.length, 1);
     });
     const restore = `voters.initial=0,restore.enabled=true,restore.revision=${header.revision}`;
-    await db.install(CHART, ...SECURE, restore, 'ports.peer=3380');
+    await db.install(CHART, ...SECURE, ...MIN_READY, restore, 'ports.peer=3380');
     await db.untilLogged('db-0', /a confirmation restores file:...backup, revision \d+\n/);
     await db.untilLogged('db-0', /kubectl exec -n secure db-0 -c restore -- touch/);
     await db.exec('db-0', ...CONFIRM);
@@ -269,25 +256,4 @@ async function longestOutageMs(db: Release, action: () => Promise<void>): Promis
   }, 250);
   await action().finally(() => clearInterval(timer));
   return longestMs;
-}
-
-async function createSecretsAndClaim(db: Release, folder: string): Promise<void> {
-  const [authority, foreign] = ['ca', 'foreign'].map((name) => new Authority(join(folder, name)));
-  const extensions = [`subjectAltName=DNS:*.${db.domain}`];
-  const secrets = {
-    account: { username: 'root', password: PASSWORD },
-    'archive-key': { key: '5a'.repeat(32) },
-  };
-  for (const [name, issuer] of Object.entries({ server: authority, peer: authority, foreign })) {
-    const { cert, key } = issuer.issue(name, { subject: `/CN=${name}`, extensions });
-    const [ca, crt, pem] = [issuer.cert, cert, key].map((path) => readFileSync(path, 'utf8'));
-    secrets[name] = { 'ca.crt': ca, 'tls.crt': crt, 'tls.key': pem };
-  }
-  for (const [name, stringData] of Object.entries(secrets)) {
-    await db.call('POST', 'secrets', { metadata: { name }, stringData });
-  }
-  await db.call('POST', 'persistentvolumeclaims', {
-    metadata: { name: 'archive' },
-    spec: { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } },
-  });
 }

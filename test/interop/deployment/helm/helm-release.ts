@@ -61,7 +61,7 @@ export class Release {
     return stdout.trim();
   }
 
-  /** Like `kubectl rollout status`, without the last minReadySeconds. */
+  /** Like `kubectl rollout status`. */
   untilRolledOut(): Promise<void> {
     return eventually(async () => {
       for (const { metadata, spec, status } of (await this.call('GET', 'statefulsets')).items) {

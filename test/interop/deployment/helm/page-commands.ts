@@ -34,7 +34,7 @@ const FUNCTIONS = `helm() { "$HELM" "$@" $TARGET; }
 
 /** The commands of one section of a page in docs/deploying. */
 export function commandsOf(page: string, heading: string): string {
-  const sections = readFileSync(join(ROOT, 'docs/deploying', page), 'utf8').split(/^## /m);
+  const sections = readFileSync(join(ROOT, 'docs/deploying', page), 'utf8').split(/^###? /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`));
   return section.match(/(?<=^```console\n).*?(?=^```$)/gms).join('');
 }

@@ -87,8 +87,10 @@ export class RunningPod {
     const { startupProbe, livenessProbe, readinessProbe } = spec;
     const exited = container.exited.then(() => false);
     const passes = (probe: Manifest) => Promise.race([this.probe(probe), exited]);
+    const firstProbeMs = Date.now() + (readinessProbe.initialDelaySeconds ?? 0) * 1000;
     await this.report(false);
     for (let failures = 0; container.isRunning; await Promise.race([pause(PROBE_MS), exited])) {
+      if (Date.now() < firstProbeMs) continue;
       const hasStarted =
         this.isReady || ((await passes(startupProbe)) && (await passes(livenessProbe)));
       failures = hasStarted && (await passes(readinessProbe)) ? 0 : failures + 1;

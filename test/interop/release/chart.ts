@@ -1,0 +1,142 @@
+// A release step: runs the commands of HELM.md on a real kubelet, with the checkout's chart and programs.
+// Usage, as root: node dist/test/interop/release/chart.js [PART_OF_A_NAME]
+// It also runs on the node of try-chart.ts.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { copyFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { Client } from '../../../src/client/client.js';
+import { eventually } from '../../harness/eventually.js';
+import { temporaryFolder } from '../../harness/folders.js';
+import { ROOT } from '../../harness/oracles.js';
+import { CHART, CHART_0_6_0 } from '../deployment/helm/helm.js';
+import { commandsOf } from '../deployment/helm/page-commands.js';
+
+type Shell = (commands: string) => Promise<string>;
+
+const node = process.env.ON_CHART_NODE ? undefined : await import('./chart-node.js');
+const UPGRADE = `helm upgrade db ${CHART} --reuse-values`;
+const ROLLOUT = 'kubectl rollout status statefulset/db';
+const RECOVER = commandsOf('HELM.md', 'Recover from quorum loss');
+const CHECKS = {
+  'the chart runs as a dependency': checkDependency,
+  'a release of 0.6.0 upgrades with no failed write': checkUpgrade,
+  'the cluster recovers from one volume, and then from a snapshot file': checkRecovery,
+};
+
+test('on a kubelet', async (t) => {
+  Object.assign(process.env, await node?.startChartNode(t));
+  for (const [name, check] of Object.entries(CHECKS)) {
+    if (!name.includes(process.argv[2] ?? '')) continue;
+    await t.test(name, async (t) => {
+      const namespace = `test-${Date.now()}`;
+      const sh = await openShell(t, namespace);
+      await check(sh, namespace);
+      await sh(`kubectl delete namespace ${namespace} --wait=false`);
+    });
+  }
+});
+
+async function openShell(t: TestContext, namespace: string): Promise<Shell> {
+  const cwd = temporaryFolder(t, namespace);
+  const env = { ...process.env, KUBECONFIG: join(cwd, 'kubeconfig') };
+  copyFileSync(process.env.KUBECONFIG, env.KUBECONFIG);
+  symlinkSync(join(ROOT, 'packaging'), join(cwd, 'packaging'));
+  const sh: Shell = async (commands) => {
+    const args = ['-eo', 'pipefail', '-c', commands];
+    return (await promisify(execFile)('bash', args, { cwd, env, timeout: 600_000 })).stdout.trim();
+  };
+  await sh(`kubectl create namespace ${namespace}
+    kubectl config set-context --current --namespace=${namespace}`);
+  return sh;
+}
+
+function etcdctl(sh: Shell, pod: string, args: string): Promise<string> {
+  return eventually(() => sh(`kubectl exec ${pod} -- etcdctl ${args}`), 1000);
+}
+
+async function assertThreeVoters(sh: Shell, name: string, value: string): Promise<void> {
+  const list = await etcdctl(sh, `${name}-0`, 'member list');
+  assert.equal(list.match(/, started, .*, false$/gm)?.length, 3, list);
+  for (const ordinal of [0, 1, 2])
+    assert.equal(await etcdctl(sh, `${name}-${ordinal}`, 'get key --print-value-only'), value);
+}
+
+async function checkDependency(sh: Shell): Promise<void> {
+  // The application only sleeps, because the node has no image of nginx.
+  const image = process.env.IMAGE.replace('etcd-ts', 'pause');
+  const values = `--set-json "etcd=$(cat $VALUES)" --set image.repository=${image},image.tag=latest`;
+  const probes = 'livenessProbe=null,readinessProbe=null';
+  await sh(`${commandsOf('HELM.md', 'Use as a dependency').trim()} ${values},${probes}
+    kubectl rollout status statefulset/shop-etcd`);
+  await etcdctl(sh, 'shop-etcd-0', 'put key kept');
+  await assertThreeVoters(sh, 'shop-etcd', 'kept');
+  const targets = (service: string) =>
+    sh(
+      `kubectl get endpointslices -l kubernetes.io/service-name=${service} -o jsonpath={..targetRef.name}`,
+    );
+  assert.match(await targets('shop'), /^shop-\w+-\w{5}$/);
+  assert.match(await targets('shop-etcd'), /^(shop-etcd-\d ?){3}$/);
+}
+
+async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
+  await sh(`helm install db ${CHART_0_6_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
+  const endpoints = [0, 1, 2].map((n) => `db-${n}.db-members.${namespace}.svc.cluster.local:2379`);
+  const client = new Client({ endpoints });
+  const uids = async () => (await sh('kubectl get pods -o jsonpath={..metadata.uid}')).split(' ');
+  const before = await uids();
+  const failures: string[] = [];
+  let writes = 0;
+  let isDone = false;
+  const write = async (): Promise<void> => {
+    for (; !isDone; await pause(50))
+      await client.kv.put(`w/${writes++}`, '').catch((error) => failures.push(String(error)));
+  };
+  try {
+    await eventually(() => client.kv.put('key', 'kept'));
+    // The IDs change as they do on OpenShift.
+    const ids = '{"runAsUser":1000680000,"runAsGroup":0,"fsGroup":1000680000}';
+    const upgrade = sh(
+      `${UPGRADE} --set image.tag= --set-json 'podSecurityContext=${ids}' && ${ROLLOUT}`,
+    ).finally(() => {
+      isDone = true;
+    });
+    await Promise.all([upgrade, write()]);
+  } finally {
+    client.close();
+  }
+  console.log(`${writes} writes during the upgrade`);
+  assert.deepEqual(failures, []);
+  assert.equal(new Set([...before, ...(await uids())]).size, 6);
+  const count = await etcdctl(sh, 'db-0', 'get w/ --prefix --count-only -w fields');
+  assert.match(count, new RegExp(`"Count" : ${writes}$`, 'm'));
+  await assertThreeVoters(sh, 'db', 'kept');
+}
+
+async function checkRecovery(sh: Shell): Promise<void> {
+  await sh(`helm install db ${CHART} -f $VALUES && ${ROLLOUT}`);
+  await etcdctl(sh, 'db-1', 'put key saved');
+  await etcdctl(sh, 'db-1', 'snapshot save /tmp/backup.db');
+  await etcdctl(sh, 'db-1', 'put key survived');
+  await sh(`kubectl cp db-1:/tmp/backup.db backup.db
+    kubectl delete pvc/data-db-0 pvc/data-db-2 pod/db-0 pod/db-2
+    kubectl wait pod/db-1 --for=condition=Ready=false --timeout=2m`);
+  console.log(await sh(RECOVER));
+  await assertThreeVoters(sh, 'db', 'survived');
+  await sh('kubectl exec db-1 -- ls /var/lib/etcd/before-recovery-incident-1/member/snap/db');
+
+  await sh(`${UPGRADE} --set replicas.count=1 && ${ROLLOUT}-replica`);
+  await sh(RECOVER.split('kubectl exec')[0].replace('incident-1', 'incident-2'));
+  for (const pod of ['db-0', 'db-2', 'db-replica-0'])
+    await eventually(() => sh(`kubectl logs ${pod} -c recovery | grep waiting`), 1000);
+  assert.match(await sh(commandsOf('HELM.md', 'Use other sources')), /db-replica-0/);
+  await sh(commandsOf('HELM.md', 'Restore from a snapshot file'));
+  for (const pod of ['db-1', 'db-2', 'db-replica-0'])
+    await eventually(() => sh(`kubectl exec ${pod} -c recovery -- recovery join`), 1000);
+  await sh(`${ROLLOUT} && ${ROLLOUT}-replica`);
+  await assertThreeVoters(sh, 'db', 'saved');
+}
