@@ -21,29 +21,37 @@ const KEY_FILE = '/etc/etcd/backup-key/key';
 const WAITING = 'this pod waits for a recovery\n';
 const POLL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 3000;
+const EXIT_DATA_LOST = 2;
+/** etcdutl's numbered steps for starting the members, which the chart carries out. */
+const MANUAL_STEPS = /^1\. .*?\n\n/ms;
+const OPTIONS = {
+  'accept-loss': { type: 'boolean' },
+  'allow-auth-off': { type: 'boolean' },
+  'skip-checks': { type: 'boolean' },
+  timeline: { type: 'string' },
+  help: { type: 'boolean' },
+};
 const USAGE = `kubectl exec -n ${env.NAMESPACE} ${env.POD_NAME} -c recovery -- recovery COMMAND
   inspect [SOURCE...]  prints the position and the damage of each source
   start [SOURCE...]    starts the new cluster in this pod; run it in one voter
   join                 moves this pod's data aside, and joins the new cluster
-The default sources are this pod's data and backup.url.`;
+The default sources are this pod's data and backup.url. docs/deploying/HELM.md has the steps and flags.`;
 
 async function main() {
-  const options = { 'skip-checks': { type: 'boolean' }, help: { type: 'boolean' } };
-  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const { values: options, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
   const [name, ...sources] = positionals;
-  if (values.help) return console.log(USAGE);
+  if (options.help) return console.log(USAGE);
   if (!env.RECOVERY_ID) throw new Error(`set the chart's recovery.id, and then run ${USAGE}`);
   if (name === 'wait') return wait();
-  if (name === 'inspect') return runRecover(sources, []);
-  if (name === 'start') return start(sources, values['skip-checks']);
-  if (name === 'join' && sources.length === 0) return join(values['skip-checks']);
+  if (name === 'inspect') return runRecover(sources, options, []);
+  if (name === 'start') return start(sources, options);
+  if (name === 'join' && sources.length === 0) return join(options);
   throw new Error(`usage: ${USAGE}`);
 }
 
 /** The container's command. The member starts when it exits. */
 async function wait() {
   if (fs.existsSync(MARKER)) return console.log(`recovery ${env.RECOVERY_ID} is already done here`);
-  process.on('SIGTERM', () => process.exit(143));
   // On the peer port, because every network policy lets the members reach it.
   const server = createServer((_request, response) => {
     response.writeHead(503).end(isBusy() || fs.existsSync(MARKER) ? '' : WAITING);
@@ -57,17 +65,18 @@ async function wait() {
     await pause(POLL_MS);
     if (!ownData() && (await isClusterReady()) && !isBusy()) markDone();
   }
+  process.exit(0);
 }
 
-async function start(sources, skipsChecks) {
+async function start(sources, options) {
   if (env.ROLE !== 'voter')
     throw new Error("a replica cannot start the cluster; copy its data to a voter's pod");
   // Before the check, so that two pods cannot both pass it.
   markBusy();
-  if (!skipsChecks) await Promise.all(otherVoters().map(assertWaiting));
-  // It can only have the output of an interrupted attempt.
+  if (!options['skip-checks']) await Promise.all(otherVoters().map(assertWaiting));
+  // It can only have the output of an earlier attempt, which never served.
   fs.rmSync(STAGING, { recursive: true, force: true });
-  runRecover(sources, [
+  runRecover(sources, options, [
     `--data-dir=${STAGING}`,
     `--name=${env.POD_NAME}`,
     `--initial-advertise-peer-urls=${env.PEER_URL}`,
@@ -79,23 +88,31 @@ async function start(sources, skipsChecks) {
   console.log('Run "recovery join" in each other pod that has data.');
 }
 
-async function join(skipsChecks) {
+async function join(options) {
   markBusy();
-  if (!skipsChecks && !(await isClusterReady()))
+  if (!options['skip-checks'] && !(await isClusterReady()))
     throw new Error('no voter is ready; run "recovery start" in one, and wait until it serves');
   moveDataAside();
   markDone();
   console.log(`${env.POD_NAME} now joins the new cluster.`);
 }
 
-function runRecover(named, flags) {
+function runRecover(named, options, target) {
   const sources = named.length > 0 ? named : [ownData(), env.BACKUP_URL].filter(Boolean);
   if (sources.length === 0)
     throw new Error(`${env.POD_NAME} has no data and no backup; use another pod, or name a source`);
-  const key = fs.existsSync(KEY_FILE) ? [`--backup-key-file=${KEY_FILE}`] : [];
-  const args = ['recover', ...sources, ...key, ...flags];
-  const { status, signal, error } = spawnSync('etcdutl', args, { stdio: 'inherit' });
-  if (status === 0) return;
+  const args = ['recover', ...sources, ...target];
+  if (fs.existsSync(KEY_FILE)) args.push(`--backup-key-file=${KEY_FILE}`);
+  if (options.timeline) args.push(`--timeline=${options.timeline}`);
+  if (options['allow-auth-off']) args.push('--allow-auth-off');
+  const settings = { stdio: ['ignore', 'pipe', 'inherit'], encoding: 'utf8', maxBuffer: Infinity };
+  const { status, signal, error, stdout } = spawnSync('etcdutl', args, settings);
+  process.stdout.write((stdout ?? '').replace(MANUAL_STEPS, '').replace(/ To write a new .*/, ''));
+  if (status === 0 || (status === EXIT_DATA_LOST && options['accept-loss'])) return;
+  if (status === EXIT_DATA_LOST)
+    throw new Error(
+      'the source has lost data; name another, or run "recovery start" with --accept-loss',
+    );
   const cause = error?.message ?? signal ?? `exit status ${status}`;
   throw new Error(`etcdutl recover failed (${cause}); the data of ${env.POD_NAME} is unchanged`);
 }
@@ -150,7 +167,7 @@ async function assertWaiting(host) {
   throw new Error(
     `${host} is not waiting for the recovery, so this could start a second cluster. ` +
       'If you ran "recovery start" there, run "recovery join" here. Otherwise, delete that pod. ' +
-      '--skip-checks overrides this.',
+      'Each incident needs a new recovery.id. --skip-checks overrides this.',
   );
 }
 
@@ -168,10 +185,8 @@ async function get(url) {
   }
 }
 
-main().then(
-  () => process.exit(0),
-  (error) => {
-    console.error(`recovery: ${error.message}`);
-    process.exit(1);
-  },
-);
+main().catch((error) => {
+  console.error(`recovery: ${error.message}`);
+  // A server or a DNS lookup may still be open.
+  process.stdout.write('', () => process.exit(1));
+});

@@ -63,8 +63,9 @@ spec:
   initContainers:
     - name: recovery
       {{- include "etcd-ts.container" (set (omit $member) "variables" $variables) | nindent 6 }}
-      command: [recovery]
-      args: [wait]
+      # As PID 1, Node.js would ignore a SIGTERM that arrives while it starts.
+      command: [/bin/sh, -c]
+      args: ["trap 'exit 143' TERM; recovery wait & wait $!"]
   {{- else if $restore.enabled }}
   initContainers:
     - name: restore

@@ -59,7 +59,7 @@ test('recovery in the chart', { skip }, async (t) => {
       db.exec(pod, 'find', `/var/lib/etcd/${folder}`, '-type', 'f', '-printf', '%P %s %T@\n');
     const before = { 'db-1': await files('db-1', 'data'), 'db-2': await files('db-2', 'data') };
     assert.match(await recovery('db-2', 'inspect'), /etcd\/data.*backup/s);
-    await recovery('db-2', 'start');
+    assert.match(await recovery('db-2', 'start'), /revision \d+\n\nThe backup continues/);
     await assert.rejects(recovery('db-1', 'start'), /db-[02]\S+ is not waiting/);
     await eventually(() => assert.ok(db.pod('db-0').isReady, db.pod('db-0').log));
     assert.equal(await files('db-1', 'data'), before['db-1']);
@@ -89,9 +89,16 @@ test('recovery in the chart', { skip }, async (t) => {
     await putAndBackUp(db, 'fifth');
   });
 
-  await step(t, 'clearing the value cancels a recovery', async () => {
+  await step(t, 'a source that has lost data needs consent', async () => {
     await sync(db, 'recovery.id=b,voters.initial=0');
     await db.untilLogged('db-2', /waiting for recovery b/);
+    await db.exec('db-2', 'cp', '-r', '/var/lib/etcd/data', '/tmp/copy');
+    await db.exec('db-2', 'sed', '-i', 's/fourth/FOURTH/g', '/tmp/copy/member/snap/db');
+    await assert.rejects(recovery('db-2', 'start', '/tmp/copy', '--skip-checks'), /--accept-loss/);
+    assert.match(await recovery('db-2', 'inspect', '/tmp/copy', '--accept-loss'), /^lost: /m);
+  });
+
+  await step(t, 'clearing the value cancels a recovery', async () => {
     await sync(db, 'voters.initial=0');
     await assertEverywhere(db, 'fifth');
   });
