@@ -84,7 +84,8 @@ test('recovery in the chart', { skip }, async (t) => {
     await Promise.all(VOTERS.map((pod) => db.loseVolume(pod)));
     await untilAllWait(db, 'a');
     for (const pod of VOTERS) assert.equal(await db.exec(pod, 'ls', '/var/lib/etcd'), '');
-    await recovery('db-0', 'start');
+    // The archive's base snapshot predates the joins, so recover takes another pod for a clone.
+    assert.match(await recovery('db-2', 'start'), /The backup continues/);
     await assertEverywhere(db, 'fourth');
     await putAndBackUp(db, 'fifth');
   });
