@@ -67,7 +67,9 @@ export async function survey(call: Invocation): Promise<Survey> {
   const second = await Promise.all(
     first.map((one) => (one.status ? probe(call, one.endpoint, one.client) : one)),
   );
-  const facts = members.map((member) => factsOf(member, first, second));
+  // A member of an earlier cluster reports no cluster ID while it waits for a quorum.
+  const listed = first.filter((one) => members.some(({ id }) => hex(id) === one.id));
+  const facts = members.map((member) => factsOf(member, listed, second));
   const clients = new Map(second.flatMap(({ id, client }) => (id && client ? [[id, client]] : [])));
   const cluster = { call, clients, clusterId, members: facts };
   const reports = await Promise.all(
