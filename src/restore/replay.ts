@@ -246,7 +246,7 @@ function exhausted(problem: BackupError, base: Base, nearest: Moment | undefined
     : 'no other base snapshot leads to this point';
   const override =
     base.verdict === 'rejected'
-      ? '; restore another point, or accept the damage with --base-snapshot'
+      ? '; restore another point, or accept the damage with --base-snapshot of etcdutl backup restore'
       : '';
   // Nothing is lost yet, so an earlier point must not be the first advice.
   const access =

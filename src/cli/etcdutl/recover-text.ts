@@ -71,10 +71,12 @@ export function choiceLines(sources: readonly AnySource[], recovered: Recovered)
   const { database, log } = plan;
   const choice = database === log ? log.name : `${database.name}, with the WAL of ${log.name}`;
   const others = sources.flatMap((source) => doubtAbout(log, source) ?? []);
+  const isRepaired = report?.result === 'complete' && report.damage.length > 0;
   return [
     '',
     `loses least: ${choice}`,
     ...(report === undefined ? [] : findingLines(report)),
+    ...(isRepaired ? ['The damage has cost no data.'] : []),
     ...[...doubts, ...others].map((doubt) => `unverified: ${doubt}`),
     ...(report?.authentication === 'turned-off' ? [AUTH_OFF] : []),
     `If the cluster acknowledged writes after entry ${log.last.index}, only other members or a newer backup have them.`,
@@ -109,4 +111,4 @@ export function startLines(cluster: NewCluster): string[] {
 }
 
 const ALARMS =
-  "The old cluster's alarms are still active. After step 1, run etcdctl alarm list and etcdctl alarm disarm.";
+  "The old cluster's alarms may still be active. After step 1, run etcdctl alarm list and etcdctl alarm disarm.";

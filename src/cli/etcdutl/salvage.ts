@@ -116,7 +116,7 @@ function keyLines({ keys }: SalvageReport): string[] {
     const names = keys
       .filter((each) => each.risk === risk)
       .map(({ key, rangeEnd }) => `  ${keyText(key)}${rangeEnd ? ` to ${keyText(rangeEnd)}` : ''}`);
-    const more = names.length > SHOWN_KEYS_MAX ? ['  and more; see -w json'] : [];
+    const more = names.length > SHOWN_KEYS_MAX ? ['  and more; see etcdutl salvage -w json'] : [];
     return names.length === 0 ? [] : [title, ...names.slice(0, SHOWN_KEYS_MAX), ...more];
   });
 }

@@ -29,6 +29,7 @@ function source(log, { from = 1, commit = undefined, applied = undefined, ...mor
     lastWriteIndex: writes(entries.length).at(-1)?.index ?? 0,
     committedWriteIndex: writes(commitIndex).at(-1)?.index ?? 0,
     logFromIndex: from,
+    damage: [],
     reachedIndex: entries.length,
     database: { index, revision: stored.length + 1, records },
     samples: new Map([...marks, ...entries.slice(from - 1)].map((entry) => [entry.index, entry])),
@@ -46,6 +47,7 @@ const late = (more = {}) => source(NEW, { from: 4, ...more });
 /** A plan is named by its database and its WAL, and ends in "!" if it needs a salvage. */
 const CASES = {
   'the longer log': [source(OLD), source(NEW), 'yy xy'],
+  'equal logs': [source(NEW, { damage: [{}] }), source(NEW), 'yy xx xy yx'],
   'an uncommitted end': [source('2a 2b 2c'), source(NEW, { commit: 1 }), 'yy xy'],
   'a higher term': [source(NEW, { commit: 2 }), source('2a 2b 3-'), 'yy xy'],
   'a higher term without writes': [source(OLD), source('2a 2b 3-'), 'yy xx xy yx'],

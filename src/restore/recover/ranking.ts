@@ -19,7 +19,9 @@ export function planRecovery<S extends Source>(sources: readonly S[]): Plan<S>[]
   const alarmed = sources.find(({ hasCorruptAlarm }) => hasCorruptAlarm);
   if (alarmed !== undefined && sources.length > 1)
     return `${alarmed.name} has a CORRUPT alarm, so the members' data may differ`;
-  const ordered = sources.toSorted((a, b) => comparePositions(b.last, a.last));
+  const ordered = sources.toSorted(
+    (a, b) => comparePositions(b.last, a.last) || a.damage.length - b.damage.length,
+  );
   const objections = ordered.map((one) =>
     ordered.map((other) => objectionTo(one, other)).find(Boolean),
   );

@@ -189,3 +189,44 @@ story('an unusable source or target is refused with its cause', async (stage) =>
   await assertRefused(b, '.', /no member\/snap\/db and no WAL/);
   await assertRefused(b, stage.site.backupUrl, /there is no backup/);
 });
+
+story('doctor does not measure the lag of the new cluster against an old member', async (stage) => {
+  const [a, b] = await lostCluster(stage);
+  collect([a], a);
+  await recoverOn(a, 'a');
+  b.start();
+  await b.logged(/cluster ID mismatch/);
+  const { output } = await a.attempt(`etcdctl doctor --endpoints=${a.clientUrl},${b.clientUrl}`);
+  assert.match(output, /CRITICAL +endpoints/);
+  assert.match(output, /OK +lag/);
+});
+
+story('damage that costs no data is avoided, or reported as harmless', async (stage) => {
+  const [a] = stage.hosts('a');
+  await stage.bootstrap([a]);
+  for (const key of ['first', 'second']) await a.run(`etcdctl put ${key} value-of-${key}`);
+  await a.stop();
+  for (const name of ['bad-wal', 'bad-db']) a.machine.copy('data', name);
+  overwrite(a, 'bad-wal/member/wal/0000000000000000-0000000000000000.wal', 'value-of-first');
+  overwrite(a, 'bad-db/member/snap/db', 'value-of-first');
+  assert.match(await a.run('etcdutl recover bad-wal data'), /loses least: data\nIf the cluster/);
+  assert.match(await recoverOn(a, 'bad-db'), /The damage has cost no data/);
+  assert.equal(await a.get('first'), 'value-of-first');
+});
+
+story('both kinds of auto-compaction work at the recovered revision', async (stage) => {
+  const [a] = stage.hosts('a');
+  await stage.bootstrap([a]);
+  await a.run('etcdctl put old kept');
+  await a.run('etcdctl snapshot save saved.db');
+  for (const [mode, retention] of Object.entries({ revision: '1', periodic: '1m' })) {
+    await a.stop();
+    a.flags = `--auto-compaction-mode=${mode} --auto-compaction-retention=${retention}`;
+    await recoverOn(a, 'saved.db');
+    const { revision } = await headerOf(a);
+    for (const value of 'xyz') await a.run(`etcdctl put new ${value}`);
+    await stage.site.sleep(310_000);
+    assert.match((await a.attempt(`etcdctl get new --rev=${revision + 1}`)).output, /compacted/);
+    assert.deepEqual([await a.get('old'), await a.get('new')], ['kept', 'z']);
+  }
+});
