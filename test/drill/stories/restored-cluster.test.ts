@@ -92,10 +92,10 @@ story('restored members wait for a survivor, which doctor then continues from', 
   assert.equal(code, 1);
   assert.match(
     output,
-    /(\w+) \(http:..10.0.3.1:2379\) at revision 4; .* at revision 2.*--force-new-cluster {2}# on member \1/s,
+    /(\w+) \(http:..10.0.3.1:2379\) at revision 4; .* at revision 2.*etcdutl recover [^#]*# on member \1/s,
   );
   const stops = output.split('\n').filter((line) => /^\s*\S.*stop.* {2}# on member/.test(line));
-  const best = /--force-new-cluster {2}# on member (\w+)/.exec(output)[1];
+  const best = /etcdutl recover [^#]*# on member (\w+)/.exec(output)[1];
   assert.match(stops[2], new RegExp(`member ${best}`), 'the waiting members stop first');
   await c.stop();
   await assertServe(stage, [a, b], 'old');
