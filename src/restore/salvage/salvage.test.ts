@@ -351,7 +351,7 @@ const changed = (changes, options = {}) =>
       'is missing, and so is the WAL',
       purged,
       all(removed(PATHS.dbPath), removed(PATHS.walDir)),
-      'no key can be salvaged from /data and the WAL in /data/member/wal; check both paths',
+      'no key can be salvaged from /data and the WAL in /data/member/wal; check --data-dir and --wal-dir of the old member',
     ],
     [
       'has a value that the WAL corrects',

@@ -115,7 +115,7 @@ class Completion {
     await this.replay();
     if (this.hasLoss && database.revision === 1)
       throw new BackupError(
-        `no key can be salvaged from ${paths.dataDir} and the WAL in ${paths.walDir}; check both paths`,
+        `no key can be salvaged from ${paths.dataDir} and the WAL in ${paths.walDir}; check --data-dir and --wal-dir of the old member`,
       );
     const lacksEntries = this.missingEntries.some(({ to }) => to > plan.appliedIndex);
     const mayLackEntries = lacksEntries || !hasLogWitness || this.openEnd() !== undefined;
