@@ -25,7 +25,7 @@ const BACKUP_ADVICE = {
   'no-archive':
     'If the members have a --backup-url, give them a new one: the old archive was not a source, and accepts no uploads from this cluster.',
   clone:
-    'Give the members a new --backup-url. No old member had this peer URL, so this cluster may be a clone, and the old archive accepts no uploads from it.',
+    'Give the members a new --backup-url. No source lists a member with this peer URL, so this cluster may be a clone, and the old archive accepts no uploads from it.',
 };
 
 export function sourceLines(source: AnySource): string[] {
