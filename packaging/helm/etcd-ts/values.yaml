@@ -104,7 +104,8 @@ restore:
   time: ''
   timeline: ''
   # Moves the revision past any that clients have seen, and marks the history as compacted. 0 disables both.
-  bumpRevision: 1000000000
+  # Empty derives the amount from the clock. A constant reuses revisions if you restore twice.
+  bumpRevision: ''
 
 # A PodMonitor and a PrometheusRule. Requires the Prometheus Operator.
 monitoring:

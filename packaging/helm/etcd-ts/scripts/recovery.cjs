@@ -71,6 +71,11 @@ async function wait() {
 async function start(sources, options) {
   if (env.ROLE !== 'voter')
     throw new Error("a replica cannot start the cluster; copy its data to a voter's pod");
+  if (sources.length === 0 && !ownData() && env.BACKUP_URL)
+    throw new Error(
+      `${env.POD_NAME} has no data, and another pod's can be newer than the backup. Run this in a voter ` +
+        `that has data. To start from the backup alone, run "recovery start ${env.BACKUP_URL}".`,
+    );
   // Before the check, so that two pods cannot both pass it.
   markBusy();
   if (!options['skip-checks']) await Promise.all(otherVoters().map(assertWaiting));

@@ -8,6 +8,11 @@ absent, and the templates repeat its default.
 {{ .Values.fullnameOverride | default (list .Release.Name .Values.nameOverride | compact | join "-") }}
 {{- end }}
 
+{{/* What precedes a value in --set, such as "etcd." in a dependency. Helm ignores a value without it. */}}
+{{- define "etcd-ts.valuePrefix" -}}
+{{ range dir .Template.BasePath | splitList "/charts/" | rest }}{{ . }}.{{ end }}
+{{- end }}
+
 {{/* The instance is not the release, which can have this chart as a dependency twice. */}}
 {{- define "etcd-ts.selector" -}}
 app.kubernetes.io/name: etcd-ts

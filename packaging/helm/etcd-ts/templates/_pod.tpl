@@ -67,9 +67,14 @@ spec:
       command: [/bin/sh, -c]
       args: ["trap 'exit 143' TERM; recovery wait & wait $!"]
   {{- else if $restore.enabled }}
+  {{- $variables := dict "RESTORE_POINT" (include "etcd-ts.restorePoint" $) }}
+  {{- $_ := set $variables "BUMP_FROM_CLOCK" (has $restore.bumpRevision (list nil "")) }}
+  {{- with $restore.revision }}
+    {{- $_ := set $variables "RESTORE_REVISION" (include "etcd-ts.text" .) }}
+  {{- end }}
   initContainers:
     - name: restore
-      {{- include "etcd-ts.container" (set (omit $member) "variables" (dict "RESTORE_POINT" (include "etcd-ts.restorePoint" $))) | nindent 6 }}
+      {{- include "etcd-ts.container" (set (omit $member) "variables" $variables) | nindent 6 }}
       command:
         - /bin/sh
         - -euc
@@ -86,7 +91,7 @@ spec:
         - {{ printf "--%s=%s" $name (include "etcd-ts.text" $value) | quote }}
         {{- end }}
         {{- end }}
-        {{- with dig "bumpRevision" 1000000000 $restore | int64 }}
+        {{- with int64 $restore.bumpRevision }}
         - --bump-revision={{ . }}
         - --mark-compacted
         {{- end }}

@@ -46,8 +46,9 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 {{/* Takes a list of the root context and the output of a check. */}}
 {{- define "etcd-ts.refuse" -}}
 {{- $release := (first .).Release }}
+{{- $prefix := include "etcd-ts.valuePrefix" (first .) }}
 {{- with last . | trim }}
-  {{- fail (printf "refusing to upgrade %s: %s To skip the checks for this upgrade only, set skipChecksForRevision=%d." $release.Name (regexReplaceAll "\\s+" . " ") (int $release.Revision)) }}
+  {{- fail (printf "refusing to upgrade %s: %s To skip the checks for this upgrade only, set %sskipChecksForRevision=%d." $release.Name (regexReplaceAll "\\s+" . " ") $prefix (int $release.Revision)) }}
 {{- end }}
 {{- end }}
 
@@ -61,7 +62,7 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 {{- $alias := dig "annotations" "etcd-ts/chart-alias" $.Chart.Name .metadata }}
 {{- if and $isVoters (eq $release $.Release.Name) (eq $alias $.Chart.Name) }}
   the StatefulSet {{ .metadata.name }} would be replaced by {{ include "etcd-ts.name" $ }}, which starts with empty volumes.
-  Set fullnameOverride={{ .metadata.name }}. To rename a cluster, install a second one and copy the data with etcdctl migrate.
+  Set {{ include "etcd-ts.valuePrefix" $ }}fullnameOverride={{ .metadata.name }}. To rename a cluster, install a second one and copy the data with etcdctl migrate.
 {{- end }}
 {{- end }}
 {{- end }}
@@ -100,7 +101,7 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 {{- $old := lookup "v1" "ConfigMap" $.Release.Namespace (print .name "-membership") | dig "data" "INITIAL_VOTERS" "0" }}
 {{- if and $.Values.voters.initial (ne (int $old) (int $.Values.voters.initial)) }}
   voters.initial would change from {{ $old }} to {{ $.Values.voters.initial }}, but the cluster has already been bootstrapped.
-  Set voters.initial=0, and scale with voters.count.
+  Set {{ include "etcd-ts.valuePrefix" $ }}voters.initial=0, and scale with voters.count.
 {{- else if and ($.Values.restore | default dict).enabled (not (contains "/tmp/confirm-restore" (toJson .live.spec.template))) }}
   the cluster is running, and a restore never overwrites data.
   Install a second release with restore.enabled, or replace the data of this one with recovery.id.
@@ -134,7 +135,11 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
     {{- $down = append $down (printf "%s-%d" (include "etcd-ts.name" $) .) }}
   {{- end }}
 {{- end }}
-{{- if and .restarts $down (le (sub $count (add1 (len $down))) (div $count 2)) }}
+{{- /* A new recovery stops every member on purpose, and the voter that is down may have the best data. */}}
+{{- $recoveryId := include "etcd-ts.recoveryId" $ }}
+{{- $variable := dict "name" "RECOVERY_ID" "value" $recoveryId | toJson }}
+{{- $startsRecovery := and $recoveryId (not (contains $variable (toJson .live.spec.template))) }}
+{{- if and .restarts $down (not $startsRecovery) (le (sub $count (add1 (len $down))) (div $count 2)) }}
   it restarts the voters while {{ join " and " $down }} {{ if eq (len $down) 1 }}is{{ else }}are{{ end }} not ready, which would lose the quorum.
   Repair or replace that voter first: an upgrade that changes only voters.replace restarts nothing.
 {{- end }}

@@ -65,11 +65,14 @@ spec:
             summary: WAL syncs are slow, and every write waits for them.
             runbook: docs/reference/FAILURE_HANDLING.md#a-slow-disk
         - alert: EtcdNearQuota
-          expr: etcd_mvcc_db_total_size_in_bytes{{ $job }} / etcd_server_quota_backend_bytes{{ $job }} > 0.85
+          {{- /* Only members with --auto-reclaim have the last metric. Their history may fill the quota. */}}
+          expr: >-
+            etcd_mvcc_db_total_size_in_bytes{{ $job }} / etcd_server_quota_backend_bytes{{ $job }} > 0.85
+            unless max without (reason) (etcd_server_reclaim_obstacle{{ $job }}) == 0
           for: 10m
           labels: {severity: critical}
           annotations:
-            summary: The database is near its quota. Run etcdctl du, then compact or raise quotaMiB.
+            summary: The database is near its quota. Run etcdctl doctor, then free space or raise quotaMiB.
             runbook: docs/operating/OPERATIONS.md#compaction-defragmentation-and-quota
         {{- if .Values.replicas.count }}
         - alert: EtcdReplicaUnavailable

@@ -18,6 +18,8 @@ const withPromtool = { skip: skip || requireTool('promtool', PROMTOOL !== undefi
 const IMAGE = 'image.repository=etcd-ts';
 const RESTORE = 'restore.enabled=true,voters.initial=0';
 const RECOVERY = 'recovery.id=first,voters.initial=0';
+/** It ends at revision 5. */
+const ARCHIVE = `file://${join(ROOT, 'test/compatibility/archives/v1-plain')}`;
 /** Only values that chart 0.2.0 has too. */
 const EVERYTHING = [
   'tls.serverSecret=server,tls.peerSecret=peer,auth.joinSecret=account,autoCompactionRetention=1h',
@@ -150,7 +152,9 @@ test('--reuse-values from an old chart gets the defaults of the new values', {
   cpSync(CHART, reused, { recursive: true });
   for (const old of [CHART_0_2_0, CHART_0_6_0]) {
     writeFileSync(join(reused, 'values.yaml'), await helm(['show', 'values', old]));
-    for (const more of [[], [RESTORE], [RECOVERY, 'networkPolicy.enabled=true']]) {
+    // Chart 0.6.0 has a constant amount, which then counts as the user's.
+    const restore = old === CHART_0_6_0 ? [RESTORE, 'restore.bumpRevision=1000000000'] : [RESTORE];
+    for (const more of [[], restore, [RECOVERY, 'networkPolicy.enabled=true']]) {
       const values = [...EVERYTHING, ...more];
       assert.deepEqual(await render(values, reused), await render(values));
     }
@@ -195,6 +199,21 @@ test('the notes warn of an open peer port, and if nothing compacts', { skip }, a
     assert.doesNotMatch(await notes(value), /peer port|compacts/);
   }
   assert.doesNotMatch(JSON.stringify(await voters()), /--auto-(compaction|reclaim)/);
+});
+
+test('the notes of a dependency name its values as --set needs them', { skip }, async (t) => {
+  const parent = temporaryFolder(t, 'parent');
+  const dependencies = [{ name: 'etcd-ts', alias: 'store', version: '*' }];
+  const metadata = { apiVersion: 'v2', name: 'shop', version: '1.0.0', dependencies };
+  writeFileSync(join(parent, 'Chart.yaml'), JSON.stringify(metadata));
+  cpSync(CHART, join(parent, 'charts/etcd-ts'), { recursive: true });
+  const values = `${IMAGE},${RESTORE},restore.url=s3://b`.split(',');
+  const prefixed = (names: readonly string[]) => names.map((name) => `store.${name}`);
+  const advised = (text: string) => text.split('\nNOTES:')[1].match(/[\w.]+=/g) ?? [];
+  const alone = advised(await notes(...values));
+  assert.equal(alone[0], 'networkPolicy.enabled=');
+  const install = ['install', 'shop', parent, '--dry-run=client', '--render-subchart-notes'];
+  assert.deepEqual(advised(await helm(install, prefixed(values))), prefixed(alone));
 });
 
 // test/documents/links.test.ts checks that these sections exist.
@@ -284,6 +303,90 @@ test('the notes and the prompt name the archive and the point to restore', { ski
   }
   assert.match(await notes('restore.revision=5'), /Clear restore.revision/);
   assert.doesNotMatch(await notes(), /restore/);
+});
+
+test('a restore takes its revision from the clock, or adds the amount', { skip }, async (t) => {
+  for (const [value, revision] of [
+    ['restore.revision=', 45e12],
+    ['--set-json=restore.revision=3', 45e12],
+    ['--set-json=restore.bumpRevision=1000000000', 1_000_000_005],
+    ['restore.bumpRevision=0', 5],
+  ] as const) {
+    const volume = temporaryFolder(t, 'volume');
+    const { template } = await voters(`${RESTORE},restore.url=s3://b`, value);
+    const [{ command, args, env }] = template.spec.initContainers;
+    const [shell, flags, script, ...rest] = [...command, ...args].map((text: string) =>
+      text
+        .replace(/\/var\/lib\/etcd|\/tmp/g, volume)
+        .replace(/\$\(POD_NAME\)[\w.-]*/g, '127.0.0.1')
+        .replace('s3://b', ARCHIVE),
+    );
+    writeFileSync(join(volume, 'confirm-restore'), '');
+    // The clock stands still, and the script looks for no other voters.
+    const prelude = 'date() { echo 1800000000; }\nnode() { :; }\n';
+    const variables = {
+      ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
+      ...{ POD_NAME: 'db-0', REPLACE_VOTERS: '', JOIN_ENDPOINTS: '' },
+      PATH: `${join(ROOT, 'bin')}:${process.env.PATH}`,
+    };
+    execFileSync(shell, [flags, prelude + script, ...rest], { env: variables, stdio: 'pipe' });
+    assert.deepEqual(readdirSync(volume), ['data']);
+    const status = ['snapshot', 'status', join(volume, 'data/member/snap/db'), '-w=json'];
+    const output = execFileSync('etcdutl', status, { env: variables, encoding: 'utf8' });
+    assert.equal(JSON.parse(output).revision, revision, value);
+  }
+});
+
+test('an empty pod does not start a recovery from the backup by default', (t) => {
+  const volume = temporaryFolder(t, 'volume');
+  const script = readFileSync(join(CHART, 'scripts/recovery.cjs'), 'utf8');
+  const path = join(volume, 'recovery.cjs');
+  writeFileSync(path, script.replace(/\/var\/lib\/etcd|\/tmp/g, volume));
+  const env = {
+    PATH: `${join(ROOT, 'bin')}:${process.env.PATH}`,
+    ROLE: 'voter',
+    POD_NAME: 'db-0',
+    RECOVERY_ID: 'first',
+    PEER_URL: 'http://127.0.0.1:1',
+    JOIN_ENDPOINTS: 'http://127.0.0.1:2',
+    BACKUP_URL: ARCHIVE,
+  };
+  const refusal = spawnSync(process.execPath, [path, 'start'], { env, encoding: 'utf8' });
+  assert.equal(refusal.status, 1);
+  assert.ok(refusal.stderr.includes(`"recovery start ${ARCHIVE}"`), refusal.stderr);
+  assert.deepEqual(readdirSync(volume), ['recovery.cjs']);
+  execFileSync(process.execPath, [path, 'start', ARCHIVE], { env, stdio: 'pipe' });
+  assert.deepEqual(readdirSync(join(volume, 'data')), ['member']);
+});
+
+test('the quota alert ignores history that a member can reclaim', withPromtool, async (t) => {
+  const manifests = await render(['monitoring.enabled=true,monitoring.job=etcd']);
+  const [{ rules }] = specsOf(manifests, 'PrometheusRule')[0].groups;
+  const { expr } = rules.find(({ alert }) => alert === 'EtcdNearQuota');
+  const members = [
+    { name: 'small', size: 80, obstacles: {}, fires: false },
+    { name: 'full', size: 90, obstacles: {}, fires: true },
+    { name: 'reclaiming', size: 130, obstacles: { 'live-data': 0, pinned: 0 }, fires: false },
+    { name: 'hindered', size: 90, obstacles: { 'live-data': 1, pinned: 0 }, fires: true },
+  ];
+  const labelsOf = (name: string) => `job="etcd",instance="${name}"`;
+  const series = members.flatMap(({ name, size, obstacles }) => [
+    { series: `etcd_mvcc_db_total_size_in_bytes{${labelsOf(name)}}`, values: `${size}` },
+    { series: `etcd_server_quota_backend_bytes{${labelsOf(name)}}`, values: '100' },
+    ...Object.entries(obstacles).map(([reason, value]) => ({
+      series: `etcd_server_reclaim_obstacle{${labelsOf(name)},reason="${reason}"}`,
+      values: `${value}`,
+    })),
+  ]);
+  const firing = members
+    .filter(({ fires }) => fires)
+    .map(({ name, size }) => ({ labels: `{${labelsOf(name)}}`, value: size / 100 }));
+  const tests = [
+    { interval: '1m', input_series: series, promql_expr_test: [{ expr, exp_samples: firing }] },
+  ];
+  const path = join(temporaryFolder(t, 'rules'), 'test.yaml');
+  writeFileSync(path, JSON.stringify({ tests }));
+  assert.match(execFileSync(PROMTOOL, ['test', 'rules', path]).toString(), /SUCCESS/);
 });
 
 test('the alert rules are valid and use documented metrics', withPromtool, async (t) => {

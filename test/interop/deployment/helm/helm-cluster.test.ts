@@ -92,6 +92,11 @@ async function testDefaultRelease(t: TestContext, cluster: KubernetesCluster): P
     await assert.rejects(db.upgrade('quotaMiB=1024'), { stderr: /while db-0 is not ready/ });
   });
 
+  await step(t, 'allows a recovery while db-0 is down', async () => {
+    const output = await db.upgrade('recovery.id=a,voters.initial=0', '--dry-run=server');
+    assert.match(output, /has been through recovery a/);
+  });
+
   await step(t, 'replaces the voter and grows, without restarting the others', async () => {
     const healthy = ['db-1', 'db-2'].map((name) => db.pod(name).container);
     await db.upgrade('voters.replace={0},voters.initial=0,voters.count=4,replicas.count=1');
@@ -204,13 +209,15 @@ async function testSecureRelease(t: TestContext, cluster: KubernetesCluster): Pr
     await db.install(CHART, ...SECURE, ...MIN_READY, restore, 'ports.peer=3380');
     await db.untilLogged('db-0', /a confirmation restores file:...backup, revision \d+\n/);
     await db.untilLogged('db-0', /kubectl exec -n secure db-0 -c restore -- touch/);
+    const confirmedAtMs = Date.now();
     await db.exec('db-0', ...CONFIRM);
     await db.untilRolledOut();
     const { kvs, header: now } = JSON.parse(
       await eventually(() => db.exec('db-2', 'etcdctl', ROOT_USER, 'get', 'key', '-w=json')),
     );
     assert.equal(atob(kvs[0].value), 'restored');
-    assert.equal(now.revision, header.revision + 1_000_000_000);
+    const restoredAtMs = now.revision / 25;
+    assert.ok(restoredAtMs > confirmedAtMs - 1000 && restoredAtMs <= Date.now(), `${now.revision}`);
     assert.ok(!db.pod('db-1').log.includes('$(secret)'), 'the password is not logged');
     // An attempt that timed out may have been applied too.
     const { header: written } = JSON.parse(

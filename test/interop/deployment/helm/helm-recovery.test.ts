@@ -50,6 +50,7 @@ test('recovery in the chart', { skip }, async (t) => {
     await db.loseVolume('db-0');
     await untilAllWait(db, 'a');
     await assert.rejects(recovery('db-2', 'join'), /no voter is ready/);
+    await assert.rejects(recovery('db-0', 'start'), /db-0 has no data.*start file:...backup/);
     await assert.rejects(recovery('db-2', 'start', '/tmp/missing.db'), /missing.db.*unchanged/s);
     assert.equal(await db.exec('db-2', 'ls', '/var/lib/etcd'), 'data');
   });
@@ -85,7 +86,7 @@ test('recovery in the chart', { skip }, async (t) => {
     await untilAllWait(db, 'a');
     for (const pod of VOTERS) assert.equal(await db.exec(pod, 'ls', '/var/lib/etcd'), '');
     // The archive's base snapshot predates the joins, so recover takes another pod for a clone.
-    assert.match(await recovery('db-2', 'start'), /The backup continues/);
+    assert.match(await recovery('db-2', 'start', 'file:///backup'), /The backup continues/);
     await assertEverywhere(db, 'fourth');
     await putAndBackUp(db, 'fifth');
   });
