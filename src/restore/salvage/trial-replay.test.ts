@@ -1,5 +1,7 @@
 // A database beside a WAL that reaches back to the cluster's creation: which of the two is believed.
 
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import { del, nested, put, range, txn } from '../../../test/doubles/mvcc-requests.js';
 import {
   by,
@@ -15,6 +17,7 @@ import {
   PAGE,
   PATHS,
   putOf,
+  SalvageWorld,
   testSalvages,
   txnOf,
   WITH_AUTH,
@@ -822,3 +825,29 @@ const dropLast = (backend) => backend.deleteRevision(13, 0, false);
     ],
   ]);
 }
+
+test('no write of the trial is in flight when its file becomes the snapshot', async () => {
+  // The comparison of the key history does not wait for the commit that a compaction starts.
+  const { files, truth } = await lazySpecimen([...PUTS, compactionOf(9)])();
+  const world = new SalvageWorld(files);
+  const open = world.disk.open.bind(world.disk);
+  let inFlight = 0;
+  let overlaps = 0;
+  world.disk.open = (path, options) => {
+    const file = open(path, options);
+    if (options.mode === 'read-write') overlaps += inFlight;
+    const writeAt = file.writeAt.bind(file);
+    file.writeAt = (bytes, position, done) => {
+      inFlight++;
+      writeAt(bytes, position, (error) =>
+        world.host.timers.after(20, () => {
+          inFlight--;
+          done(error);
+        }),
+      );
+    };
+    return file;
+  };
+  assert.deepEqual((await world.salvage(truth)).differing, []);
+  assert.equal(overlaps, 0);
+});

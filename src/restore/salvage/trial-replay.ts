@@ -9,6 +9,7 @@ import type { DiskFile, Host } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
 import { decodeUser, encodeUser } from '../../wire/gen/authpb.js';
 import { decodeLease } from '../../wire/gen/leasepb.js';
+import { blockingFile } from './blocking-file.js';
 import { keyText } from './damage.js';
 import type { DirectorySurvey } from './directory-survey.js';
 import type { KeyHistory } from './key-history.js';
@@ -47,7 +48,11 @@ export async function tryReplay(
 ): Promise<Trial> {
   const { survey, gaps, lastRevision } = history;
   const passwords = new PlainPasswords(host);
-  const database = await createDatabase(passwords.host, open, { buckets: new Map(), records: [] });
+  const scratch = (): DiskFile => blockingFile(open(), host.timers);
+  const database = await createDatabase(passwords.host, scratch, {
+    buckets: new Map(),
+    records: [],
+  });
   let [applied, hasRejections] = [0, false];
   const applyUpTo = async (to: number): Promise<void> => {
     progress('comparing with a replay of the WAL', applied, log.lastIndex);
