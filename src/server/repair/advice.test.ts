@@ -20,7 +20,7 @@ test('the advice fits the damaged part, the directories and the refusal', () => 
       'database',
       plain,
       'why',
-      /^\/d\/member\/snap\/db .*proceed: why.*copy its.*accept-damage/,
+      /^\/d\/member\/snap\/db .*proceed: why.*etcdutl recover.*accept-damage/,
       /WAL/,
     ],
   ]) {
