@@ -218,7 +218,7 @@ export const COMMAND_HINTS: ReadonlyMap<string, string> = new Map([
   ['status', 'Use "etcdctl endpoint status".'],
   ['health', 'Use "etcdctl endpoint health".'],
   ['hashkv', 'Use "etcdctl endpoint hashkv", or "etcdutl hashkv FILE" for a file.'],
-  ...['certs', 'salvage', 'accept-damage'].map(
+  ...['certs', 'recover', 'salvage', 'accept-damage'].map(
     (name) => [name, `It works on files. Use "etcdutl ${name}".`] as const,
   ),
 ]);
