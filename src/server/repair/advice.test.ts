@@ -8,7 +8,7 @@ test('the advice fits the damaged part, the directories and the refusal', () => 
   const [plain, separate] = [{ dataDir: '/d' }, { dataDir: '/d', walDir: '/my wal' }];
   for (const [part, member, refusal, expected, unexpected] of [
     ['log', plain, undefined, /^The WAL in \/d\/member\/wal .*with --auto-repair/, /--wal-dir/],
-    ['log', plain, undefined, /salvage --data-dir \/d OUT.db`$/, /copy its|accept-damage/],
+    ['log', plain, undefined, /salvage --data-dir \/d OUT.db`$/, /accept-damage/],
     [
       'log',
       separate,

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { assertServe, restore, save } from './restores.js';
+import { collect, recoverOn } from './recoveries.js';
 import { story } from './stage.js';
 
 const DB = 'data/member/snap/db';
@@ -174,14 +175,21 @@ for (const flags of ['', '--snapshot-count=4'])
       for (const host of [a, b]) {
         flip(host, DB, 'value0');
         host.start();
-        assert.match((await host.refuses(DAMAGED)).hint, /copy its member\/snap\/db.*salvage/);
+        assert.match((await host.refuses(DAMAGED)).hint, /to etcdutl recover.*salvage/);
       }
       await stage.site.sleep(5000);
       assert.match(
         (await c.attempt('etcdctl doctor')).output,
-        /first copy a survivor's, which loses nothing/,
+        /even a damaged one, pass a copy to etcdutl recover/,
       );
       await c.stop();
+      const [d] = stage.hosts('d');
+      collect([a, b, c], d);
+      await recoverOn(d, 'c a b');
+      assert.deepEqual([await countKeys(d), await d.get('key0')], [11, 'value0']);
+      await d.stop();
+
+      // SALVAGE.md, "Copy a healthy member's database".
       for (const host of [a, b]) {
         host.machine.move(DB, 'db.damaged');
         c.machine.copy(DB, DB, host.machine);
