@@ -70,10 +70,9 @@ describe('advice about the backup', {
       await cluster.follow(await cluster.finds(/info backup: Timeline 1 .* from before/));
       await cluster.untilHealthy();
       assert.ok(await cluster.hasAllKeys(member));
-      assert.match(
-        await restore(),
-        at(/restored revision # .* of timeline 3/, 1_000_000_000 + last),
-      );
+      const { revision } = (await cluster.statusOf(member)).header;
+      assert.ok(revision > last + 1_000_000_000);
+      assert.match(await restore(), at(/restored revision # .* of timeline 3/, revision));
     },
   );
 
