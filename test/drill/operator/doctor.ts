@@ -17,7 +17,7 @@ import {
 } from './actions.js';
 import { type Flags, flagsOf, type Host, USUAL_FLAGS } from './host.js';
 import { connected, finish, launch } from './programs.js';
-import { backupFlag, joinCredentials, movedSource, recovery } from './recipes.js';
+import { backupFlag, joinCredentials, movedSource, recovery, restoration } from './recipes.js';
 import type { World } from './world.js';
 
 export interface Diagnosis {
@@ -91,6 +91,10 @@ function parseCommand(world: World, line: string, verbatim?: Verbatim): Action[]
   if (program === 'sleep') return [sleep(host, Number(args[0]))];
   const how = verbatim && { onSuccess: verbatim.onOutput };
   if (program === 'etcdctl') return [etcdctl(host, args, how)];
+  if (program === 'etcdutl' && args[1] === 'restore') {
+    const { data } = host.directory;
+    return [restoration(world)(host, args, () => data)];
+  }
   if (program === 'etcdutl' && args[0] === 'recover') {
     const withSource = (): string[] =>
       args.map((word) => (word.startsWith('DATA_DIR.') ? movedSource(host) : word));
