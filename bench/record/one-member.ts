@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/client.js';
 import { put, runTool } from '../load/benchmark-tool.js';
+import type { Figures } from '../load/figures-table.js';
 import { ServerProcess } from '../load/server-process.js';
 import { largestMib, median, onNewMember, RATE, type Scenario, withMemory } from './scenario.js';
 
@@ -20,7 +21,14 @@ const targetOf = ({ clientPort }: ServerProcess): string[] => [
   `--endpoints=127.0.0.1:${clientPort}`,
 ];
 
-function list(order: string, fill: readonly string[]): Scenario {
+const randomPut = (valueBytes: number): string[] => [
+  'put',
+  '--key-size=32',
+  '--key-space-size=1000000000',
+  `--val-size=${valueBytes}`,
+];
+
+function list(variant: string, fill: readonly string[], flags: readonly string[] = []): Scenario {
   return {
     seconds: { setUp: 40, round: 20 },
     async setUp({ kind, folder, scaled }) {
@@ -28,9 +36,10 @@ function list(order: string, fill: readonly string[]): Scenario {
       await member.timedStart();
       const target = targetOf(member);
       await runTool(target, { command: fill, connections: 4, clients: 100, total: scaled(80_000) });
-      const lists = { command: ['range', '', '--prefix'], connections: 2, clients: 2, total: 12 };
+      const command = ['range', '', '--prefix', ...flags];
+      const lists = { command, connections: 2, clients: 2, total: 12 };
       return async () => ({
-        [`List 80,000 values of 2 KiB, ${order} keys`]: await withMemory([member], async () => ({
+        [`List 80,000 values of 2 KiB, ${variant}`]: await withMemory([member], async () => ({
           [RATE]: (await runTool(target, lists))[RATE],
         })),
       });
@@ -38,16 +47,50 @@ function list(order: string, fill: readonly string[]): Scenario {
   };
 }
 
-export const SEQUENTIAL_LIST = list('sequential', put(2048));
-export const RANDOM_LIST = list('random', [
-  'put',
-  '--key-size=32',
-  '--key-space-size=1000000000',
-  '--val-size=2048',
-]);
+export const SEQUENTIAL_LIST = list('sequential keys', put(2048));
+export const STREAMED_LIST = list('by `RangeStream`', put(2048), ['--stream']);
+export const RANDOM_LIST = list('random keys', randomPut(2048));
+
+export const FIRST_LIST: Scenario = {
+  seconds: { round: 10 },
+  setUp: onNewMember(async (member, { scaled }) => {
+    const total = scaled(5000);
+    await runTool(targetOf(member), {
+      command: randomPut(2000),
+      connections: 4,
+      clients: 100,
+      total,
+    });
+    await member.stop();
+    await member.timedStart();
+    await sleep(SETTLE_MS);
+    await using client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
+    const beforeMs = member.cpuMs();
+    await client.kv.list({ prefix: '' });
+    await sleep(SETTLE_MS);
+    return { 'First list of 5,000 values of 2 KB': { 'CPU, ms': member.cpuMs() - beforeMs } };
+  }),
+};
+
+export const MANY_CLIENTS: Scenario = {
+  seconds: { round: 20 },
+  setUp: onNewMember(async (member, { scaled }) => {
+    const shape = { connections: 100, clients: 1000, total: scaled(30_000) };
+    const warmRate = async (command: readonly string[]): Promise<Figures> => {
+      await runTool(targetOf(member), { command, ...shape });
+      return { [RATE]: (await runTool(targetOf(member), { command, ...shape }))[RATE] };
+    };
+    await using client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
+    await client.kv.put('key', new Uint8Array(256));
+    return {
+      'Puts of 1,000 clients, one member': await warmRate(put(256)),
+      'Linearizable reads of 1,000 clients, one member': await warmRate(['range', 'key']),
+    };
+  }),
+};
 
 export const LOGIN: Scenario = {
-  seconds: { round: 14 },
+  seconds: { round: 22 },
   setUp: onNewMember(async (member) => {
     const options = { endpoints: member.clientUrl, timeoutMs: 60_000 };
     const admin = new Client(options);
@@ -55,19 +98,23 @@ export const LOGIN: Scenario = {
     await admin.rpc.auth.userGrantRole({ user: 'root', role: 'root' });
     await admin.rpc.auth.authEnable();
     admin.close();
-    await member.stop();
-    await member.timedStart();
-    await sleep(SETTLE_MS);
-    await using client = new Client(options);
-    const cpuMsPerLogin = async (names: readonly string[]): Promise<number> => {
+    const cpuPerLogin = async (names: readonly string[]): Promise<Figures> => {
+      await using client = new Client(options);
       const beforeMs = member.cpuMs();
       for (const name of names) await client.rpc.auth.authenticate({ name, password: name });
       await sleep(SETTLE_MS);
-      return (member.cpuMs() - beforeMs) / names.length;
+      return { 'CPU, ms': (member.cpuMs() - beforeMs) / names.length };
+    };
+    const firstLoginAfter = async (waitMs: number): Promise<Figures> => {
+      await member.stop();
+      await member.timedStart();
+      await sleep(waitMs);
+      return cpuPerLogin(USERS.slice(0, 1));
     };
     return {
-      'First login after a start': { 'CPU, ms': await cpuMsPerLogin(USERS.slice(0, 1)) },
-      'First login of each further user': { 'CPU, ms': await cpuMsPerLogin(USERS.slice(1)) },
+      'First login, right after a start': await firstLoginAfter(0),
+      'First login, 3 s after a start': await firstLoginAfter(3000),
+      'First login of each further user': await cpuPerLogin(USERS.slice(1)),
     };
   }),
 };

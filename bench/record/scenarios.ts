@@ -1,12 +1,19 @@
 // The published scenarios, by their name in --rows and in the order of the run and the table.
 
+import * as light from './light-load.js';
 import * as one from './one-member.js';
 import type { Scenario } from './scenario.js';
 import * as three from './three-members.js';
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  idle: light.IDLE,
+  light: light.LIGHT,
+  'cpu-limit': light.CPU_LIMIT,
+  'one-member': one.MANY_CLIENTS,
+  'first-list': one.FIRST_LIST,
   list: one.SEQUENTIAL_LIST,
   'list-random': one.RANDOM_LIST,
+  'list-stream': one.STREAMED_LIST,
   login: one.LOGIN,
   etcdctl: one.ETCDCTL,
   'one-client': three.ONE_CLIENT,
@@ -15,6 +22,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'many-clients': three.MANY_CLIENTS,
   failover: three.FAILOVER,
   locks: three.LOCKS,
+  renewals: three.RENEWALS,
   watch: three.WATCH,
   start: one.START,
   restart: one.RESTART,

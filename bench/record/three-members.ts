@@ -86,6 +86,14 @@ export const MANY_CLIENTS: Scenario = {
   }),
 };
 
+export const RENEWALS: Scenario = {
+  seconds: { round: 20 },
+  setUp: onNewCluster(async (cluster, context) => {
+    const renewals = { command: ['lease-keepalive'], connections: 6, clients: 200, total: 30_000 };
+    return { 'Lease renewals of 200 clients': pick(await warm(cluster, context, renewals), RATE) };
+  }),
+};
+
 export const WATCH: Scenario = {
   seconds: { round: 18 },
   setUp: onNewCluster(async (cluster, context) => {
