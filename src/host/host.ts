@@ -184,6 +184,8 @@ export interface DiskFile {
    * the file. Sees every write issued before it, durable or not. Throws DiskError.
    */
   readAt(target: Uint8Array, positionBytes: number): number;
+  /** Whether `readAt` has lately been served from the kernel's cache, which makes it cheaper than `read`. */
+  isCached?(): boolean;
   /** Bulk read that answers later; `bytes` is `target` cut at the end of the file. Same view as readAt. */
   read(
     target: Uint8Array,

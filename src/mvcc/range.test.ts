@@ -319,6 +319,15 @@ test('range: values are fetched ahead as many as stay in the cache together', ()
   assert.deepEqual(counts, [8, 8, 8, 8, 8], '8 MiB at a time');
 });
 
+test('range: values that the kernel has cached are not fetched ahead', () => {
+  const w = world({ lookUs: 1000 });
+  for (let i = 0; i < 300; i++) ok(w.put(`k${i}`, 'v'));
+  let looks = 0;
+  w.backend.needsPrefetch = () => ++looks > 200;
+  ok(w.range('k', 'l'));
+  assert.ok(w.backend.prefetched > 0 && w.backend.prefetched <= 100);
+});
+
 test('a stream that is sorted by value fails if the values exceed the memory', () => {
   const w = world();
   for (let i = 0; i < 100; i++) w.put(`k${i}`, 'v'.repeat(10_000));

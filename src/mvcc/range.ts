@@ -590,12 +590,13 @@ export class RangeWork implements Work {
 
   /**
    * Whether the next value may be read now: fetched before, or probably in the cache, since all so
-   * far were (asking for each cost a range of 1,000 keys a third of its CPU), or one of the few
-   * read at once.
+   * far were (asking for each cost a range of 1,000 keys a third of its CPU), or in the kernel's
+   * cache, or one of the few read at once.
    */
   private mayRead(slice: Slice): boolean {
     if (this.next < this.fetchedEnd) return true;
-    if (this.source.backend.pageMisses() === this.missesSeen) return true;
+    const { backend } = this.source;
+    if (backend.pageMisses() === this.missesSeen || !backend.needsPrefetch()) return true;
     if (slice.valuesLeft === 0) return false;
     slice.valuesLeft--;
     return true;

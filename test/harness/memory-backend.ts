@@ -189,6 +189,10 @@ class MemoryBackend implements Backend {
     return this.reads;
   }
 
+  needsPrefetch(): boolean {
+    return true;
+  }
+
   prefetchRevisions(
     _mains: Float64Array,
     _subs: Float64Array,

@@ -4,27 +4,51 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CachedReads } from './cached-reads.js';
 
-test('a slow disk blocks the event loop for a twentieth of the time', async () => {
-  let nowMs = 0;
-  const reads = new CachedReads(() => nowMs);
-  const countBlocking = async (sizeBytes, costMs) => {
+function open() {
+  const clock = { nowMs: 0 };
+  const reads = new CachedReads(() => clock.nowMs);
+  const read = (costMs, sizeBytes = 8192) => {
+    const startMs = clock.nowMs;
+    clock.nowMs += costMs;
+    reads.record(sizeBytes, startMs);
+  };
+  /** The other reads take as long, in the thread pool. */
+  const countBlocking = (count, costMs) => {
     let blocking = 0;
-    for (let i = 0; i < 100; i++) {
-      await new Promise((complete) => {
-        const readNow = () => {
-          blocking++;
-          nowMs += costMs;
-        };
-        const readInPool = () => {
-          nowMs += costMs;
-          complete();
-        };
-        reads.start(sizeBytes, { readNow, complete, readInPool });
-      });
+    for (let i = 0; i < count; i++) {
+      if (reads.isCached()) {
+        blocking++;
+        read(costMs);
+      } else clock.nowMs += costMs;
     }
     return blocking;
   };
-  assert.equal(await countBlocking(8192, 10), 5);
-  assert.equal(await countBlocking(8192, 0.01), 100);
-  assert.equal(await countBlocking(1_000_000, 0.01), 0);
+  return { clock, reads, read, countBlocking };
+}
+
+test('a slow disk blocks the event loop for a twentieth of the time, after the first 2 ms', () => {
+  assert.equal(open().countBlocking(1000, 10), 51);
+  assert.equal(open().countBlocking(1000, 0.5), 54);
+});
+
+test('cached reads, large ones and an isolated slow one cause no backoff', () => {
+  const { clock, reads, read, countBlocking } = open();
+  assert.equal(countBlocking(1000, 0.125), 1000);
+  read(100, 65_537);
+  assert.ok(reads.isCached());
+  read(2);
+  assert.ok(reads.isCached());
+  read(2, 65_536);
+  assert.ok(!reads.isCached());
+  clock.nowMs += 40;
+  assert.ok(reads.isCached());
+});
+
+test('the backoff follows the last slow read, however many came before it', () => {
+  const { clock, reads, read } = open();
+  for (let i = 0; i < 10_000; i++) read(10);
+  clock.nowMs += 189;
+  assert.ok(!reads.isCached());
+  clock.nowMs += 1;
+  assert.ok(reads.isCached());
 });

@@ -1,60 +1,36 @@
-// Runs small bulk reads on the main thread for as long as they come from the kernel's page cache.
+// Estimates whether a file's synchronous reads come from the kernel's page cache.
 //
 // A cached read takes a few microseconds, and a trip through the thread pool ten times the CPU.
-// Node cannot ask whether a page is cached, so each read is timed. After a slow one, reads use the
+// Node cannot ask whether a page is cached, so each small read is timed. After slow ones, readers use the
 // pool for long enough that a cold disk blocks the event loop for at most a twentieth of the time.
 
 import { performance } from 'node:perf_hooks';
-import { setImmediate } from './real-timers.js';
 
+/** The time of a larger read is mostly that of the copy. */
 const READ_BYTES_MAX = 65_536;
 const CACHED_MS_MAX = 0.2;
 const BACKOFF_FACTOR = 20;
-/** Then the event loop runs, even if completed reads keep adding new ones. */
-const BATCH_MS = 1;
-
-export interface SmallRead {
-  readonly readNow: () => void;
-  /** Follows `readNow`, and is not timed. */
-  readonly complete: () => void;
-  readonly readInPool: () => void;
-}
+/** A page fault or a preemption also makes a read slow. So 2 ms of slow reads cause no backoff. */
+const TOLERATED_BACKOFF_MS = 2 * BACKOFF_FACTOR;
 
 export class CachedReads {
-  private readonly nowMs: () => number;
-  private readonly queue: SmallRead[] = [];
-  private isScheduled = false;
-  private backoffEndMs = 0;
+  readonly nowMs: () => number;
+  private backoffEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(nowMs: () => number = () => performance.now()) {
     this.nowMs = nowMs;
   }
 
-  start(sizeBytes: number, read: SmallRead): void {
-    if (sizeBytes > READ_BYTES_MAX || this.nowMs() < this.backoffEndMs) {
-      read.readInPool();
-      return;
-    }
-    this.queue.push(read);
-    if (!this.isScheduled) setImmediate(this.runBatch);
-    this.isScheduled = true;
+  isCached(): boolean {
+    return this.nowMs() >= this.backoffEndMs;
   }
 
-  private readonly runBatch = (): void => {
-    const endMs = this.nowMs() + BATCH_MS;
-    for (let startMs = this.nowMs(); startMs < endMs; startMs = this.nowMs()) {
-      const read = this.queue.shift();
-      if (read === undefined) break;
-      if (startMs < this.backoffEndMs) {
-        read.readInPool();
-        continue;
-      }
-      read.readNow();
-      const tookMs = this.nowMs() - startMs;
-      if (tookMs > CACHED_MS_MAX) this.backoffEndMs = startMs + BACKOFF_FACTOR * tookMs;
-      read.complete();
-    }
-    this.isScheduled = this.queue.length > 0;
-    if (this.isScheduled) setImmediate(this.runBatch);
-  };
+  /** Call it when a read that began at `startMs` has returned. */
+  record(sizeBytes: number, startMs: number): void {
+    const tookMs = this.nowMs() - startMs;
+    if (tookMs <= CACHED_MS_MAX || sizeBytes > READ_BYTES_MAX) return;
+    // Reads during a backoff, such as those of a start, do not add up.
+    const fromMs = Math.min(startMs, Math.max(this.backoffEndMs, startMs - TOLERATED_BACKOFF_MS));
+    this.backoffEndMs = fromMs + BACKOFF_FACTOR * tookMs;
+  }
 }

@@ -92,8 +92,7 @@ export class NodeFile implements DiskFile {
   /** Calls that need the descriptor; a close waits for them. */
   private callsInFlight = 0;
   private pausedReads: Parameters<DiskFile['read']>[] | undefined;
-  /** Only for a file that `readAt` already reads on the main thread: the database, not the WAL. */
-  private cachedReads: CachedReads | undefined;
+  private readonly cachedReads = new CachedReads();
   private isTruncating = false;
   private isClosed = false;
 
@@ -121,9 +120,14 @@ export class NodeFile implements DiskFile {
   // HOT: one page, from the page cache of the system: about 2 µs.
   readAt(target: Uint8Array, positionBytes: number): number {
     this.assertOpen();
-    this.cachedReads ??= new CachedReads();
+    const startMs = this.cachedReads.nowMs();
     const count = this.readFromDisk(target, positionBytes);
+    this.cachedReads.record(target.length, startMs);
     return this.writes.length === 0 ? count : this.overlay(target, positionBytes, count);
+  }
+
+  isCached(): boolean {
+    return this.cachedReads.isCached();
   }
 
   read(target: Uint8Array, positionBytes: number, done: ReadDone): void {
@@ -182,7 +186,7 @@ export class NodeFile implements DiskFile {
       count: 0,
       retries: 0,
     };
-    const waiting: WaitingRead = { writesLeft: 0, start: () => this.issueRead(call) };
+    const waiting: WaitingRead = { writesLeft: 0, start: () => this.continueRead(call) };
     for (const write of this.writes) {
       if (write.startBytes >= positionBytes + target.length) continue;
       if (write.endBytes <= positionBytes) continue;
@@ -316,25 +320,6 @@ export class NodeFile implements DiskFile {
       target.set(bytes.subarray(from - startBytes, to - startBytes), from - positionBytes);
     }
     return end - positionBytes;
-  }
-
-  private issueRead(call: ReadInFlight): void {
-    if (this.cachedReads === undefined) {
-      this.continueRead(call);
-      return;
-    }
-    let failure: DiskError | undefined;
-    this.cachedReads.start(call.target.length, {
-      readNow: () => {
-        try {
-          call.count = this.readFromDisk(call.target, call.positionBytes);
-        } catch (error) {
-          failure = error as DiskError;
-        }
-      },
-      complete: () => this.endRead(call, failure),
-      readInPool: () => this.continueRead(call),
-    });
   }
 
   private continueRead(call: ReadInFlight): void {

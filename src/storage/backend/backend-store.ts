@@ -94,7 +94,7 @@ export class Store implements Backend {
   private durableIndex = 0;
 
   private stamper: MetaStamper | undefined;
-  private barrier: ((write: () => void) => void) | undefined;
+  private barrier: (write: () => void) => void = (write) => write();
   private revisionsCost = 0;
   private memberId: bigint | undefined;
   /** The last index that came from this member's WAL; a received database may be ahead of that. */
@@ -412,7 +412,9 @@ export class Store implements Backend {
         this.stamper,
         this.barrier,
       );
-      this.files.checksumFile?.update(placed);
+      const { checksumFile, database } = this.files;
+      const { witness } = database;
+      this.barrier(() => checksumFile?.onCommit(placed, witness));
     } catch (error) {
       // Reading an old page failed: reported, as above. Anything else is our own mistake.
       const failure = this.failed(error);
@@ -441,7 +443,6 @@ export class Store implements Backend {
     }
     // failpoint: afterCommit
     this.durableIndex = this.inFlightIndex;
-    this.files.checksumFile?.onDurable(this.files.database.witness);
     // Taken before the next seal, which puts its own waiters there.
     const waiters = this.inFlightWaiters;
     this.inFlightWaiters = [];
@@ -508,16 +509,19 @@ export class Store implements Backend {
     return this.files.pageMisses();
   }
 
+  needsPrefetch(): boolean {
+    return this.files.file.isCached?.() !== true;
+  }
+
   prefetchRevisions(
     mains: Float64Array,
     subs: Float64Array,
     count: number,
     done: () => void,
   ): void {
-    const pages = this.reading(() =>
-      missingLeaves(this.files.database, this.place('key'), { mains, subs, count }),
-    );
-    this.files.fetch(pages, done);
+    const missing = (): number[] =>
+      missingLeaves(this.files.database, this.place('key'), { mains, subs, count });
+    this.files.fetch(this.needsPrefetch() ? this.reading(missing) : [], done);
   }
 
   pinRoot(done: (pin: RootPin) => void, sealed?: () => void): void {

@@ -201,9 +201,11 @@ export interface Backend {
 
   /** Pages that reads have fetched from the file at once so far: what a prefetch is to save. */
   pageMisses(): number;
+  /** False while a miss costs less than a prefetch, because the kernel has the file in its cache. */
+  needsPrefetch(): boolean;
   /**
    * Brings the leaf pages of revisions into the cache: the first `count` pairs (mains[i], subs[i]),
-   * in any order. `done` in a later event.
+   * in any order, if `needsPrefetch`. `done` in a later event.
    */
   prefetchRevisions(mains: Float64Array, subs: Float64Array, count: number, done: () => void): void;
 

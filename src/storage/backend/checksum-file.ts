@@ -4,7 +4,7 @@
 // pages that the durable root does not use, so the file is right after a killed process. Whatever
 // else happens to it, bolt/checksum-pass.ts notices that it does not add up and rebuilds it.
 //
-// The meta pages need no entries. Those two words repeat the logged index of the last durable stamp,
+// The meta pages need no entries. Those two words repeat the logged index of the last stamp,
 // with a CRC, as evidence about the WAL if the database is lost.
 
 import { crc32c } from '../../base/crc32c.js';
@@ -18,6 +18,11 @@ const ENTRY_BYTES = 4;
 const BLOCK_ENTRIES = 1024;
 /** Changed blocks this close together share a write. */
 const GAP_BLOCKS_MAX = 8;
+
+interface PageRun {
+  readonly page: number;
+  readonly count: number;
+}
 
 /** Undefined if it cannot be read. Entries past its end are 0. */
 export function readChecksumFile(
@@ -94,17 +99,11 @@ export class ChecksumFile {
     if (!isCurrent) this.update([{ page: 0, count: pages.sums.length }]);
   }
 
-  update(runs: readonly { readonly page: number; readonly count: number }[]): void {
-    for (const { page, count } of runs) {
-      for (let i = Math.floor(page / BLOCK_ENTRIES); i * BLOCK_ENTRIES < page + count; i++)
-        this.changedBlocks.add(i);
-    }
-    if (!this.isWriting) this.writeNext();
-  }
-
-  onDurable(witness: LogWitness): void {
+  /** The WAL must have the witness's index. One write usually covers it and the new pages. */
+  onCommit(placed: readonly PageRun[], witness: LogWitness): void {
     this.pages.sums.set([witness.loggedIndex, crcOf(witness)]);
-    this.update([{ page: 0, count: 2 }]);
+    this.changedBlocks.add(0);
+    this.update(placed);
   }
 
   /** Calls `done` when no write is in flight, possibly at once. */
@@ -116,6 +115,14 @@ export class ChecksumFile {
   close(): void {
     this.file?.close();
     this.file = undefined;
+  }
+
+  private update(runs: readonly PageRun[]): void {
+    for (const { page, count } of runs) {
+      for (let i = Math.floor(page / BLOCK_ENTRIES); i * BLOCK_ENTRIES < page + count; i++)
+        this.changedBlocks.add(i);
+    }
+    if (!this.isWriting) this.writeNext();
   }
 
   private writeNext(): void {

@@ -8,6 +8,7 @@ import { createPrng } from '../../host/prng.js';
 import { viewOf } from '../bolt/page.js';
 import { pageChecksum } from '../bolt/xxh32.js';
 import { StreamChecksums } from '../bolt/stream-checksums.js';
+import { savedLoggedIndex } from './checksum-file.js';
 
 const checksumsPath = '/data/checksums';
 const TARGET = 40;
@@ -155,6 +156,30 @@ test('a database vouches only for the WAL of the member that wrote it', () => {
   world.time.runUntil(() => false);
   const backend = world.open();
   assert.deepEqual([backend.loggedIndex(1n), backend.loggedIndex(2n)], [7, 0]);
+});
+
+test('a small commit writes the checksum file once, when the WAL has its index', () => {
+  const world = filled();
+  const openFile = world.disk.open.bind(world.disk);
+  let writes = 0;
+  world.disk.open = (path, options) => {
+    const file = openFile(path, options);
+    const writeAt = file.writeAt.bind(file);
+    file.writeAt = (...args) => {
+      if (path === checksumsPath) writes++;
+      writeAt(...args);
+    };
+    return file;
+  };
+  const backend = open(world);
+  const waiting = [];
+  backend.commitAfter((run) => waiting.push(run));
+  backend.setConsistentIndex(8, 2);
+  world.time.runUntil(() => false);
+  assert.deepEqual([savedLoggedIndex(world.disk, checksumsPath, 1n), writes], [7, 0]);
+  for (const run of waiting) run();
+  world.time.runUntil(() => false);
+  assert.deepEqual([savedLoggedIndex(world.disk, checksumsPath, 1n), writes], [8, 1]);
 });
 
 test('the checksums of a stream do not depend on its pieces', () => {
