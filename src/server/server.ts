@@ -437,7 +437,7 @@ export class Server {
       {
         start: () => leaseTime.start(),
         postpone: (pauseUs) => leaseTime.requests.postpone(pauseUs),
-        tick: (nowUs) => leaseTime.expire(nowUs),
+        tick: (nowUs) => leaseTime.tick(nowUs),
         stop: () => leaseTime.stop(),
         drain: () => this.leases.stop(),
       },
@@ -565,6 +565,7 @@ export class Server {
       metrics: this.metrics.leases,
       graceMs: electionTicks(options) * options.heartbeatIntervalMs,
       retryMs: timeoutMs,
+      tickMs: options.heartbeatIntervalMs,
       timeoutMs,
       lessor: () => this.currentState.lessor,
       author: () => this.currentState.auth.root(),
@@ -678,9 +679,11 @@ export class Server {
     const dueUs = host.clock.monotonicUs() + options.heartbeatIntervalMs * 1000;
     this.ticker = host.timers.after(options.heartbeatIntervalMs, () => {
       this.tickLater();
-      const lateUs = host.clock.monotonicUs() - dueUs;
+      const nowUs = host.clock.monotonicUs();
+      const lateUs = nowUs - dueUs;
+      this.metrics.server.loopDelay.observe(Math.max(0, lateUs) / 1e6);
       if (lateUs >= PAUSE_US_MIN) for (const part of this.parts) part.postpone?.(lateUs);
-      for (const part of this.parts) part.tick?.(host.clock.monotonicUs());
+      for (const part of this.parts) part.tick?.(nowUs);
     });
   }
 

@@ -24,6 +24,9 @@ import { clearImmediate, clearTimeout, setImmediate, setTimeout, wallMs } from '
 /** setTimeout takes 31 bits; longer waits are made of several. */
 const NODE_DELAY_MS_MAX = 2_147_483_647;
 
+/** A third of the timers would fire early, and wake the process twice. From this delay on, they wait 1 ms more. */
+const MARGIN_FROM_MS = 50;
+
 export const nodeClock: Clock = {
   monotonicUs: () => Math.floor(performance.now() * 1000),
   wallUs: () => wallMs() * 1000,
@@ -109,7 +112,8 @@ class NodeTimer implements TimerHandle {
     }
     const leftMs = this.startMs + this.delayMs - performance.now();
     // Newer versions of Node warn of a time that has passed.
-    const delayMs = Math.min(Math.max(0, Math.ceil(leftMs)), NODE_DELAY_MS_MAX);
+    const marginMs = leftMs >= MARGIN_FROM_MS ? 1 : 0;
+    const delayMs = Math.min(Math.max(0, Math.ceil(leftMs)) + marginMs, NODE_DELAY_MS_MAX);
     this.timeout = setTimeout(() => this.wakeUp(), delayMs);
     if (!this.group.keepsAlive) this.timeout.unref();
   }

@@ -156,17 +156,22 @@ export class NodeDisk implements Disk {
   }
 
   probe(path: string, done: DiskDone): void {
+    this.calls.begin();
     // Without O_NONBLOCK, a named pipe would wait for a writer.
-    this.openAndClose(path, constants.O_RDONLY | constants.O_NONBLOCK, done);
+    open(path, constants.O_RDONLY | constants.O_NONBLOCK, (error, descriptor) => {
+      // The volume has just responded, and the caller reads it on this thread next.
+      try {
+        if (!error) closeSync(descriptor);
+      } catch {
+        // Nothing was written, and the descriptor is released anyway.
+      }
+      this.answer(done, error, 'open', path);
+    });
   }
 
   create(path: string, done: DiskDone): void {
-    this.openAndClose(path, MODE_FLAGS['create-new'], done);
-  }
-
-  private openAndClose(path: string, flags: number, done: DiskDone): void {
     this.calls.begin();
-    open(path, flags, PERMISSIONS_DEFAULT, (error, descriptor) => {
+    open(path, MODE_FLAGS['create-new'], PERMISSIONS_DEFAULT, (error, descriptor) => {
       if (error) this.answer(done, error, 'open', path);
       else close(descriptor, (failure) => this.answer(done, failure, 'close', path));
     });

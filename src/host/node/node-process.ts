@@ -14,6 +14,7 @@ import {
   performance,
 } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
+import { loopDelayHistogram } from '../../base/loop-delay.js';
 import type { Registry } from '../../base/metrics.js';
 import { type Collections, type RuntimeSample, sampleGoRuntime } from './go-runtime.js';
 import { softLimit } from './node-limits.js';
@@ -22,7 +23,6 @@ import { softLimit } from './node-limits.js';
 const UNLIMITED = 2 ** 64;
 /** How often the loop is asked whether it comes in time; a tick of raft is as frequent. */
 const LATENESS_SAMPLE_MS = 100;
-const LATENESS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 const COLLECTION_SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1];
 
 interface ProcessSample extends RuntimeSample {
@@ -31,7 +31,7 @@ interface ProcessSample extends RuntimeSample {
 
 /** Of a member: etcd has a family of its own for the runtime. */
 export function sampleServerProcess(registry: Registry): void {
-  sampleNodeProcess(registry);
+  sampleWithoutTimer(registry);
   registry
     .gauges(
       'etcd_server_go_version',
@@ -42,6 +42,12 @@ export function sampleServerProcess(registry: Registry): void {
 }
 
 export function sampleNodeProcess(registry: Registry): void {
+  sampleWithoutTimer(registry);
+  measureLateness(registry);
+}
+
+/** A member measures the event loop's delay with its ticks, which saves ten wake-ups a second. */
+function sampleWithoutTimer(registry: Registry): void {
   const isLinux = existsSync('/proc/self/status');
   const sample = registry.perPage(() => ({
     heap: getHeapStatistics(),
@@ -52,7 +58,6 @@ export function sampleNodeProcess(registry: Registry): void {
   sampleLimits(registry);
   sampleNetwork(registry);
   sampleHeap(registry, sample);
-  measureLateness(registry);
   sampleMainThread(registry);
   measureCollections(registry, sampleGoRuntime(registry, sample));
 }
@@ -155,11 +160,7 @@ function sampleHeap(registry: Registry, sample: () => ProcessSample): void {
 }
 
 function measureLateness(registry: Registry): void {
-  const lateness = registry.histogram(
-    'nodejs_eventloop_delay_seconds',
-    'Event loop lag, in seconds.',
-    LATENESS_SECONDS,
-  );
+  const lateness = loopDelayHistogram(registry);
   let dueMs = performance.now() + LATENESS_SAMPLE_MS;
   const timer = setInterval(() => {
     const nowMs = performance.now();

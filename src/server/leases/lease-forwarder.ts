@@ -61,6 +61,8 @@ export class LeaseForwarder {
 
   tick(nowUs: number): void {
     this.resize(nowUs);
+    // Clearing a set allocates, even if it is empty.
+    if (this.deferred.size + this.queue.size === 0) return;
     for (const request of this.deferred) this.queue.add(request);
     this.deferred.clear();
     this.dispatch();

@@ -1,41 +1,38 @@
 // Everything about leases that is a matter of time, and so of who leads: the keeper revokes those
 // that have ended, questions are answered here or by the leader. Both follow the lessor's role.
 
+import { LEASE_ROUND_MS } from '../../base/limits.js';
 import type { LeaseId, Index } from '../../base/units.js';
-import type { TimerHandle } from '../../host/host.js';
 import { LeaseKeeper, type LeaseKeeperPorts } from './lease-keeper.js';
 import { LeaseRequests, type LeaseRequestsPorts } from './lease-requests.js';
 
-/** The lessor is used this often, so the rest of a longer gap is time that the process did not run. */
-const PULSE_US = 100_000;
-const STALL_US_MIN = 600_000;
+/** Shorter delays come from load. */
+const STALL_US_MIN = 500_000;
 
 export class LeaseTime {
   readonly requests: LeaseRequests;
   private readonly keeper: LeaseKeeper;
-  private readonly pulse: () => void;
-  private timer: TimerHandle | undefined;
+  private readonly lessor: LeaseKeeperPorts['lessor'];
 
-  constructor(ports: LeaseKeeperPorts & LeaseRequestsPorts) {
+  constructor(ports: LeaseKeeperPorts & LeaseRequestsPorts & { readonly tickMs: number }) {
+    // The lessor is used this often, so the rest of a longer gap is time that the process did not run.
+    const gapUs = Math.min(ports.tickMs, LEASE_ROUND_MS) * 1000;
     let usedUs = ports.nowUs();
-    // Either a renewal or the keeper's timer can come first after a stall.
+    // A renewal, a tick or the keeper's timer can come first after a stall.
     const lessor: typeof ports.lessor = () => {
       const nowUs = ports.nowUs();
-      if (nowUs - usedUs > STALL_US_MIN) ports.lessor().postpone(nowUs - usedUs - PULSE_US);
+      const stallUs = nowUs - usedUs - gapUs;
+      if (stallUs > STALL_US_MIN) ports.lessor().postpone(stallUs);
       usedUs = nowUs;
       return ports.lessor();
     };
-    this.pulse = () => {
-      this.timer?.cancel();
-      if (lessor().isPrimary) this.timer = ports.host.timers.after(PULSE_US / 1000, this.pulse);
-    };
+    this.lessor = lessor;
     this.keeper = new LeaseKeeper({ ...ports, lessor });
     this.requests = new LeaseRequests({ ...ports, lessor });
   }
 
   start(): void {
     this.keeper.start();
-    this.pulse();
   }
 
   /** Before this turn's proposals go to raft. */
@@ -46,13 +43,11 @@ export class LeaseTime {
   /** Nothing is revoked any more; those who ask are told by `requests`. */
   stop(): void {
     this.keeper.stop();
-    this.timer?.cancel();
   }
 
   /** This member leads, and has applied all that was committed before. */
   promote(extraGraceUs?: number): void {
     this.keeper.promote(extraGraceUs);
-    this.pulse();
     this.requests.onPromoted();
   }
 
@@ -73,7 +68,8 @@ export class LeaseTime {
     this.requests.onRevoked(id);
   }
 
-  expire(nowUs: number): void {
+  tick(nowUs: number): void {
+    this.lessor();
     this.requests.expire(nowUs);
   }
 }

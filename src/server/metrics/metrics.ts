@@ -3,6 +3,7 @@
 // Names, types and help texts are etcd's, oddities included, because its alert rules and dashboards
 // read them. Source: etcd server/etcdserver/metrics.go, txn/metrics.go.
 
+import { loopDelayHistogram } from '../../base/loop-delay.js';
 import { exponentialBounds, type Family, Registry, type Scalar } from '../../base/metrics.js';
 import { type LeaseMetrics, leaseMetrics } from '../../lease/metrics.js';
 import { type StoreMetrics, storeMetrics } from '../../mvcc/metrics.js';
@@ -46,6 +47,7 @@ export function serverMetrics(registry: Registry) {
     ...consensusMetrics(registry),
     ...requestMetrics(registry),
     ...memberMetrics(registry),
+    loopDelay: loopDelayHistogram(registry),
   };
 }
 

@@ -159,7 +159,8 @@ export class Admission {
     if (options.checksRestore) this.survey.tick();
     for (const peer of peers.all()) {
       if (local.membership.isRemoved(peer.id)) peers.remove(peer.id);
-      else peers.update(peer.id, afterTick(peer, { nowUs, lapseUs }, local));
+      else if (peer.conflict !== undefined)
+        peers.update(peer.id, afterTick(peer, { nowUs, lapseUs }, local));
     }
     this.logWaiting();
   }
