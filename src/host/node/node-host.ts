@@ -52,7 +52,8 @@ export function createNodeHost({
 }: NodeHostOptions): NodeHost {
   const border = createBorder(onFatal);
   const timers = createNodeTimers(border);
-  const network = createNodeNetwork(border, { reusesPorts, openTunnel });
+  const endOfTurn = (run: () => void): void => timers.endOfTurn(run);
+  const network = createNodeNetwork(border, { reusesPorts, openTunnel, endOfTurn });
   const disk =
     process.platform === 'win32' ? new WindowsDisk(border) : new NodeDisk(border, keepsOwnersIn);
   const passwords = createNodePasswords(border);

@@ -23,6 +23,7 @@ import {
   type Network,
   NetworkError,
   type ConnectOptions,
+  type Timers,
   type TlsClientOptions,
   type TlsServerOptions,
 } from '../host.js';
@@ -63,6 +64,7 @@ export interface NetworkOptions {
   /** Other processes may listen on the same ports (SO_REUSEPORT). */
   readonly reusesPorts: boolean;
   readonly openTunnel?: OpenTunnel | undefined;
+  readonly endOfTurn?: Timers['endOfTurn'];
 }
 
 /** Older Nodes ignore the option, and libuv rejects it on macOS and Windows. */
@@ -99,13 +101,15 @@ export class NodeNetwork implements Network {
   /** Newer than the types. */
   private readonly shared: { readonly reusePort?: true };
   private readonly openTunnel: OpenTunnel | undefined;
+  private readonly endOfTurn: NetworkOptions['endOfTurn'];
 
-  constructor(border: Border, { reusesPorts, openTunnel }: NetworkOptions) {
+  constructor(border: Border, { reusesPorts, openTunnel, endOfTurn }: NetworkOptions) {
+    this.endOfTurn = endOfTurn;
     this.border = border;
     this.openTunnel = openTunnel;
     this.ports = {
       border,
-      turns: new ReadingTurns(),
+      turns: new ReadingTurns(endOfTurn),
       contexts: this.contexts,
       peers: new TlsPeers(),
     };
@@ -148,7 +152,7 @@ export class NodeNetwork implements Network {
       keepAliveInitialDelay: KEEP_ALIVE_MS,
     });
     const path = address.kind === 'unix' ? address.path : undefined;
-    const ports = { ...this.ports, turns: new ReadingTurns() };
+    const ports = { ...this.ports, turns: new ReadingTurns(this.endOfTurn) };
     server.on('connection', (socket) => {
       this.keep(socket);
       ports.turns.accepted();

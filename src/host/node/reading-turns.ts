@@ -27,6 +27,7 @@ export interface Reader {
 }
 
 export class ReadingTurns {
+  private readonly endOfTurn: (run: () => void) => void;
   private waiting: Reader[] = [];
   private at = 0;
   private isUnderWay = false;
@@ -34,6 +35,11 @@ export class ReadingTurns {
   /** A connection was accepted since `goOn` last ran. */
   private hasAccepted = false;
   private acceptEndMs = 0;
+
+  /** An immediate of its own would cost more than the host's, which nearly every read needs anyway. */
+  constructor(endOfTurn: (run: () => void) => void = setImmediate) {
+    this.endOfTurn = endOfTurn;
+  }
 
   accepted(): void {
     this.hasAccepted = true;
@@ -59,7 +65,7 @@ export class ReadingTurns {
   private begin(nowMs: number): void {
     this.isUnderWay = true;
     this.endMs = nowMs + READING_MS;
-    setImmediate(this.turnIsOver);
+    this.endOfTurn(this.turnIsOver);
   }
 
   /** An immediate of an immediate: timers and a poll come first. */
