@@ -27,7 +27,7 @@ export const SEQUENCES: readonly (readonly string[])[] = [
   // The salvage of DISK_DAMAGE.md is complete only with the whole history in the WAL, so no restore precedes it.
   [
     PRODUCTION,
-    ...operating('COPY_KEYS', 'OPERATIONS', 'TRAFFIC', 'AUTH', 'CLUSTER', 'DISK_DAMAGE'),
+    ...operating('MIGRATE', 'OPERATIONS', 'TRAFFIC', 'AUTH', 'CLUSTER', 'DISK_DAMAGE'),
   ],
 ];
 

@@ -215,8 +215,8 @@ test('other runtimes and test runners', {
     const output = run('node', ['--input-type=commonjs', '-e', script], project);
     assert.doesNotMatch(output, /warning|error/i);
   });
-  await t.test('the example of TESTING.md, adapted to Vitest as the page says', () => {
-    const page = readFileSync(join(ROOT, 'docs/developing/TESTING.md'), 'utf8');
+  await t.test('the example of EMBED_FAULTS.md, adapted to Vitest as the page says', () => {
+    const page = readFileSync(join(ROOT, 'docs/developing/EMBED_FAULTS.md'), 'utf8');
     const example = /```js\n(.*?)```/s
       .exec(page)[1]
       .replace("'node:test'", "'vitest'")

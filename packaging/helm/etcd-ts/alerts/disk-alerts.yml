@@ -38,4 +38,4 @@ groups:
         annotations:
           summary: The {{ $labels.part }} of etcd member {{ $labels.instance }} hangs or cannot keep up.
           description: Check its disk. The cluster may not survive the failure of another member.
-          runbook: docs/reference/FAILURE_HANDLING.md#a-hung-disk
+          runbook: docs/reference/FAILOVER_REFERENCE.md#a-hung-disk

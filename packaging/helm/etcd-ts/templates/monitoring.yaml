@@ -63,7 +63,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: WAL syncs are slow, and every write waits for them.
-            runbook: docs/reference/FAILURE_HANDLING.md#a-slow-disk
+            runbook: docs/reference/FAILOVER_REFERENCE.md#a-slow-disk
         - alert: EtcdNearQuota
           {{- /* Only members with --auto-reclaim have the last metric. Their history may fill the quota. */}}
           expr: >-
