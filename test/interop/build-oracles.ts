@@ -4,8 +4,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { findTestProgram } from './etcd/etcd-tests/programs.js';
-import { findInteropProgram, findOracles, ROOT } from '../harness/oracles.js';
+import { findInteropProgram, findOracles, hasGo, ROOT } from '../harness/oracles.js';
 import { findPythonPackages } from './clients/python-packages.js';
+import { buildStorageSuite } from './kubernetes/storage-suite.js';
 import { spawnSync } from 'node:child_process';
 
 const BENCHMARKS_ONLY = ['cable', 'steady'];
@@ -27,6 +28,7 @@ findPythonPackages('etcd3gw');
 if (isEcosystem) {
   findTestProgram('e2e');
   findTestProgram('common');
+  if (hasGo()) for (const name of ['etcd3', 'cacher']) buildStorageSuite(name);
   findPythonPackages('scramp');
   findPythonPackages('patroni');
   findPythonPackages('patroni-4.1.0');
