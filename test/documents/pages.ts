@@ -25,10 +25,7 @@ export const SEQUENCES: readonly (readonly string[])[] = [
   ['docs/start/GETTING_STARTED.md', 'docs/start/TOUR.md'],
   [DEPLOY, PRODUCTION, ...operating('BACKUP', 'DISASTER_RECOVERY')],
   // The salvage of DISK_DAMAGE.md is complete only with the whole history in the WAL, so no restore precedes it.
-  [
-    PRODUCTION,
-    ...operating('MIGRATE', 'OPERATIONS', 'TRAFFIC', 'AUTH', 'CLUSTER', 'DISK_DAMAGE'),
-  ],
+  [PRODUCTION, ...operating('MIGRATE', 'OPERATIONS', 'TRAFFIC', 'AUTH', 'CLUSTER', 'DISK_DAMAGE')],
 ];
 
 /** The pages that a reader has followed before `name`, in order. */
