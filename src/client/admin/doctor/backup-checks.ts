@@ -164,7 +164,7 @@ function heldTimelines(
         "It began after this cluster's history, as a drill or an empty start does, and a restore needs --timeline while it is there. If no cluster writes to it and you do not need it, release it:";
       return { severity: 'warning', member, message, fix, commands };
     }
-    const introduction = `The timeline does not expire; docs/operating/BACKUP.md describes how to release it if you left it on purpose. Only if the cluster should have that data instead of its current keys, restore it`;
+    const introduction = `The timeline does not expire; "Release a timeline" in docs/operating/BACKUP.md describes how to release it if you left it on purpose. Only if the cluster should have that data instead of its current keys, restore it`;
     const archive = { url: urlOf(url), timeline };
     const later = held.find(
       ({ labels, value }) => numberOf(labels.timeline) > numberOf(timeline) && value > revision,

@@ -51,7 +51,7 @@ export function corruptAlarm(facts: ClusterFacts): Observation[] {
     const fix = 'No remaining member differs from another. Disarm the alarm:';
     return [{ ...alarm, fix, commands: [disarmCommand(members)] }];
   }
-  const fix = `It is unknown which data is damaged: ${uncomparedText(facts, uncompared)}. Remove no member until doctor can compare them, or see ${RECOVERY_PAGE}.`;
+  const fix = `It is unknown which data is damaged: ${uncomparedText(facts, uncompared)}. Remove no member until doctor can compare them, or see "Members have different data" in ${RECOVERY_PAGE}.`;
   const commands = members.filter(({ isUp }) => !isUp).map(startCommand);
   return [{ ...alarm, fix, ...(commands.length > 0 && { commands }) }];
 }
@@ -91,7 +91,7 @@ function undecided(facts: ClusterFacts, { conflicts, uncompared }: Consistency):
     fix:
       down.length > 0
         ? 'It is unknown which data is right, so remove no member. Start the missing members, then run doctor again:'
-        : `It is unknown which data is right, so remove no member. Save each copy, then compare them as ${RECOVERY_PAGE} describes:`,
+        : `It is unknown which data is right, so remove no member. Save each copy, then compare them as "Members have different data" in ${RECOVERY_PAGE} describes:`,
     commands: down.length > 0 ? down.map(startCommand) : involved.flatMap(save),
   };
 }

@@ -15,7 +15,7 @@ import {
   releaseOf,
   stalledParts,
 } from './facts.js';
-import { labelOf, notChecked, orPassed } from './wording.js';
+import { labelOf, notChecked, orPassed, QUORUM_LOSS_SECTION } from './wording.js';
 
 const LAG_ENTRIES = 100;
 /** The default of --read-replica-max-lag. */
@@ -56,7 +56,7 @@ function margin(members: readonly MemberFacts[], hasLeader: boolean): Observatio
     return {
       severity: 'critical',
       message: `No quorum: ${count}.`,
-      fix: `Start or reconnect the missing members with their data, which loses nothing${mayBeNew ? added : ''}:`,
+      fix: `Start or reconnect the missing members with their data, which loses nothing (if that is impossible, ${QUORUM_LOSS_SECTION})${mayBeNew ? added : ''}:`,
       commands: starts,
     };
   }

@@ -24,7 +24,7 @@ import {
   type Observation,
   type Step,
 } from './facts.js';
-import { namesOf, RECOVERY_PAGE, shellWord } from './wording.js';
+import { namesOf, QUORUM_LOSS_SECTION, shellWord } from './wording.js';
 
 type Source = Pick<ArchiveFacts, 'url' | 'timeline' | 'keyFile'>;
 type Survivor = MemberFacts & { readonly status: MemberStatus };
@@ -61,7 +61,7 @@ export function recovery(facts: ClusterFacts): Observation[] {
   ].join(' ');
   const doubt = doubtOf(facts, survivors, archive);
   if (doubt !== undefined) {
-    const fix = `It is unknown which copy loses least: ${doubt}. etcdutl recover compares stopped members' directories and backups; see ${RECOVERY_PAGE}.`;
+    const fix = `It is unknown which copy loses least: ${doubt}. etcdutl recover compares stopped members' directories and backups; ${QUORUM_LOSS_SECTION}.`;
     return [{ severity: 'info', message, fix }];
   }
   const known = typeof archive === 'object' ? archive : undefined;

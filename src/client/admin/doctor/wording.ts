@@ -39,4 +39,5 @@ export function secondsText(seconds: number): string {
   return durationText(Math.round(seconds * 1000) * 1000);
 }
 
+export const QUORUM_LOSS_SECTION = `see "Recover from quorum loss" in ${RECOVERY_PAGE}`;
 export const HISTORIES_SECTION = `see "Members have different histories" in ${RECOVERY_PAGE}`;
