@@ -22,6 +22,7 @@ import {
 } from 'node:fs';
 import { join, relative } from 'node:path';
 import { buildConsole, consoleSources } from './build/build-console.mjs';
+import { buildManual, isManualStale } from './build/build-manual.mjs';
 import { installMissing, ROOT, SOURCE_FOLDERS } from './build/install.mjs';
 
 const STAMP = join(ROOT, 'dist', '.built');
@@ -30,6 +31,8 @@ const BUNDLES_STAMP = join(ROOT, 'dist', '.bundled');
 const RECIPE = [
   'tools/build.mjs',
   'tools/build/build-console.mjs',
+  'tools/build/build-manual.mjs',
+  'tools/build/manual-sources.mjs',
   'tools/build/web-buffer.mjs',
   'tools/build/web-messages.mjs',
   'tools/build/build-bundles.mjs',
@@ -61,6 +64,7 @@ const bundleInputs = () => [...sourceFiles(join(ROOT, 'src')), ...consoleSources
 
 function isStale(onlyBundles) {
   if (isOlder(BUNDLES_STAMP, [...recipeFiles(), ...bundleInputs()])) return true;
+  if (isManualStale()) return true;
   if (onlyBundles) return false;
   const sources = SOURCE_FOLDERS.flatMap((folder) => sourceFiles(join(ROOT, folder)));
   return isOlder(STAMP, [...recipeFiles(), ...sources]);
@@ -143,6 +147,7 @@ if (whole || onlyBundles) {
   const { buildBundles } = await import('./build/build-bundles.mjs');
   const hasChanges = isAnew(BUNDLES_STAMP) || isOlder(BUNDLES_STAMP, bundleInputs());
   await buildConsole(ROOT, build, isAnew(BUNDLES_STAMP));
+  if (isManualStale()) buildManual();
   await buildBundles({ onlyMissing: !hasChanges });
   linkSourceMaps(whole);
   if (hasChanges) writeFileSync(BUNDLES_STAMP, '');

@@ -33,6 +33,8 @@ export interface HttpSettings {
   readonly hasV2?: boolean;
   /** The web console's file contents by name. Without them, the console is not served. */
   readonly consoleFiles?: Readonly<Record<string, string>>;
+  /** Called at the first request for the console's manual. */
+  readonly readManualPack?: () => Uint8Array | Error;
 }
 
 export interface PeerTlsOptions extends TlsFileOptions {

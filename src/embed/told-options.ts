@@ -5,6 +5,7 @@
 // of the command line, in its words.
 
 import { consoleFiles } from '../host/node/inlined-files.js';
+import { readManualPack } from '../host/node/assets/manual-file.js';
 import type { Logger } from '../base/log.js';
 import { initialClusterText } from '../cluster/initial-cluster.js';
 import { FOLDER_IN_MEMORY } from './disk-in-memory.js';
@@ -157,7 +158,7 @@ export class ToldOptions {
       },
       listener: {
         ...listener,
-        http: { ...listener.http, consoleFiles: consoleFiles() },
+        http: { ...listener.http, consoleFiles: consoleFiles(), readManualPack },
         ...(isHidden && { clientAddresses: [] }),
         ...(!this.hasOthers && { peerAddresses: [] }),
       },

@@ -112,6 +112,8 @@ export async function assertProgramsWork(t: TestContext, bin: string): Promise<M
   });
   assert.equal(disabled.status, 200, await disabled.text());
   assert.match(await (await fetch(`${member.clientUrl}/console/`)).text(), /console\.js/);
+  const manual = await (await fetch(`${member.clientUrl}/console/manual.json`)).json();
+  assert.match(manual.texts['docs/README.md'], /^# etcd-ts manual/);
   assert.match(run(join(bin, 'etcdutl'), ['version'], bin), /etcdutl version: 3\.7/);
   // The member is not an S3 server, but its response shows that the S3 driver has loaded.
   const list = ['backup', 'list', `s3://bucket?endpoint=${member.clientUrl}`];

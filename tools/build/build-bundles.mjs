@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { isManualFile, MANUAL_PACK } from './build-manual.mjs';
 import { MANIFEST, ROOT } from './install.mjs';
 import { dependencies, librariesIn, licenseTexts, recordLibraries, sbomText } from './sbom.mjs';
 import { WEB_MESSAGES, WITHOUT_SERVER_CODE } from './web-messages.mjs';
@@ -123,7 +124,9 @@ async function passwordWorkerLiteral() {
 
 function consoleLiteral() {
   const folder = join(OUTPUT, 'console');
-  const files = readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]);
+  const files = readdirSync(folder)
+    .filter((name) => !isManualFile(name))
+    .map((name) => [name, readFileSync(join(folder, name), 'utf8')]);
   return JSON.stringify(Object.fromEntries(files));
 }
 
@@ -241,7 +244,7 @@ export async function buildBundles({ onlyMissing }) {
   writeFileSync(join(OUTPUT, NOTICES.sbom), sbomText(MANIFEST, [...libraries, ...dependencies()]));
   writeFileSync(join(OUTPUT, NOTICES.licenses), licenseTexts(libraries));
   // The package ships this folder, so it must not keep files of earlier builds.
-  const current = [...names, ...Object.values(NOTICES), 'console'];
+  const current = [...names, ...Object.values(NOTICES), 'console', MANUAL_PACK];
   for (const name of readdirSync(OUTPUT)) {
     if (!current.includes(name.replace(/\.map$/, '')))
       rmSync(join(OUTPUT, name), { recursive: true });

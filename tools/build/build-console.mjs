@@ -1,4 +1,5 @@
-// The files of the web console, in dist/bin/console/. The server's bundles inline them.
+// The files of the web console, in dist/bin/console/. The server's bundles inline them, except
+// those of the manual (build-manual.mjs).
 // One script and one style sheet for all browsers since 2023, and chunks that load on demand.
 
 import {
@@ -52,10 +53,11 @@ export async function buildConsole(root, build, isAnew) {
   for (const name of COPIED) cpSync(join(from, name), join(to, name));
   const { metafile } = await build({
     absWorkingDir: root,
-    entryPoints: ['main.tsx', 'console.css'].map((name) => ({
-      in: join(from, name),
-      out: 'console',
-    })),
+    entryPoints: [
+      { in: join(from, 'main.tsx'), out: 'console' },
+      { in: join(from, 'console.css'), out: 'console' },
+      { in: join(from, 'styles', 'manual.css'), out: 'manual' },
+    ],
     outdir: to,
     bundle: true,
     splitting: true,

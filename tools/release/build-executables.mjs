@@ -14,6 +14,7 @@ import {
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { BUNDLE_SETTINGS, bundledLibraries } from '../build/build-bundles.mjs';
+import { MANUAL_PACK } from '../build/build-manual.mjs';
 import { MANIFEST, ROOT } from '../build/install.mjs';
 import { dependencies, licenseTexts, sbomText } from '../build/sbom.mjs';
 
@@ -62,6 +63,8 @@ async function buildBlob(node, name, scratch) {
     disableExperimentalSEAWarning: true,
     // See bin/etcd.
     execArgv: ['--max-semi-space-size=16'],
+    // Unlike the script, an asset is not read until the program asks for it.
+    assets: name === 'etcd' ? { [MANUAL_PACK]: join(ROOT, 'dist', 'bin', MANUAL_PACK) } : {},
   };
   writeFileSync(join(scratch, 'sea.json'), JSON.stringify(config));
   const args = ['--experimental-sea-config', 'sea.json'];

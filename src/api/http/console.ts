@@ -11,6 +11,7 @@ import { crc32c } from '../../base/crc32c.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { NO_SNIFF, plainError } from '../../rpc/http/plain-error.js';
+import { isManualFile, ManualPack, type ReadManualPack } from '../console/manual-pack.js';
 import { takesGzip } from './metrics-page.js';
 import { RevisionTimes } from './revision-times.js';
 import type { MemberView } from '../server-views.js';
@@ -26,14 +27,28 @@ const FILE_TYPES: Readonly<Record<string, string>> = {
   'licenses.txt': 'text/plain; charset=utf-8',
 };
 const TYPES: Readonly<Record<string, string>> = { ...FILE_TYPES, [TIMES]: 'application/json' };
+/** For the manual's files. Those with another extension are chunks of the script. */
+const EXTENSION_TYPES: Readonly<Record<string, string>> = {
+  json: 'application/json',
+  css: 'text/css; charset=utf-8',
+  png: 'image/png',
+  jpg: 'image/jpeg',
+  svg: 'image/svg+xml',
+};
 /** Of a member; what else it might say goes into no header. */
 const ORIGIN = /^https?:\/\/[\w.-]+(:\d+)?$|^https?:\/\/\[[\da-f:.]+\](:\d+)?$/i;
 
 /** File contents by name. */
 type ConsoleFiles = Readonly<Record<string, string>>;
 
-export function addConsole(routes: HttpRoutes, server: MemberView, files: ConsoleFiles): void {
-  const page = new ConsolePage(server, files);
+export function addConsole(
+  routes: HttpRoutes,
+  server: MemberView,
+  files: ConsoleFiles,
+  readManualPack?: ReadManualPack,
+): void {
+  const manual = readManualPack && new ManualPack(readManualPack, server.host.compression);
+  const page = new ConsolePage(server, files, manual);
   routes.below(PATH, (exchange) => page.answer(exchange));
   // Relative, because a proxy may serve the member under a path.
   const location: HttpHeader = ['Location', 'console/'];
@@ -58,14 +73,16 @@ class ConsolePage {
   private readonly files: ReadonlyMap<string, string>;
   /** Files are encoded on first use, to keep start-up fast. */
   private readonly encoded = new Map<string, Uint8Array>();
+  private readonly manual: ManualPack | undefined;
   private readonly times: RevisionTimes;
 
-  constructor(server: MemberView, files: ConsoleFiles) {
+  constructor(server: MemberView, files: ConsoleFiles, manual: ManualPack | undefined) {
     const { clock, timers } = server.host;
     const newest = (): number | undefined =>
       server.isRunning() ? server.state.store.currentRevision : undefined;
     this.server = server;
     this.files = new Map(Object.entries(files));
+    this.manual = manual;
     this.times = new RevisionTimes({ clock, timers, newest });
   }
 
@@ -73,12 +90,13 @@ class ConsolePage {
     const name = exchange.path.slice(PATH.length) || PAGE;
     const { method } = exchange;
     const text = this.files.get(name);
-    if (text === undefined && !Object.hasOwn(TYPES, name))
+    if (text === undefined && !Object.hasOwn(TYPES, name) && !isManualFile(name))
       plainError(exchange, 404, '404 page not found\n');
     else if (method !== 'GET' && method !== 'HEAD') {
       plainError(exchange, 405, 'Method Not Allowed\n', [['Allow', 'GET, HEAD']]);
     } else if (name === TIMES) this.sendTimes(exchange);
     else if (text !== undefined) this.sendFile(exchange, name, text);
+    else if (isManualFile(name)) this.sendManualFile(exchange, name);
     else plainError(exchange, 404, 'the web console files are not installed\n');
   }
 
@@ -92,6 +110,15 @@ class ConsolePage {
     this.send(exchange, name, bytes, isGzip);
   }
 
+  private sendManualFile(exchange: HttpExchange, name: string): void {
+    const isGzip = takesGzip(exchange.header('accept-encoding') ?? '');
+    const file = this.manual?.file(name, isGzip);
+    if (file === undefined) plainError(exchange, 404, '404 page not found\n');
+    else if (file instanceof Error)
+      plainError(exchange, 404, `the manual is unavailable: ${file.message}\n`);
+    else this.send(exchange, name, file, isGzip);
+  }
+
   private sendTimes(exchange: HttpExchange): void {
     const oldest = Math.max(1, this.server.state.store.compactRevision);
     this.send(exchange, TIMES, utf8(`{"oldest":${oldest},${this.times.fields()}}\n`));
@@ -99,9 +126,10 @@ class ConsolePage {
 
   private send(exchange: HttpExchange, name: string, bytes: Uint8Array, isGzip = false): void {
     const tag = `"${crc32c(0, bytes).toString(16)}-${bytes.length}"`;
+    const extension = name.slice(name.lastIndexOf('.') + 1);
     const headers: HttpHeader[] = [
       // All other files are chunks of the script.
-      ['Content-Type', TYPES[name] ?? TYPES['console.js']],
+      ['Content-Type', TYPES[name] ?? EXTENSION_TYPES[extension] ?? TYPES['console.js']],
       ['Vary', 'Accept-Encoding'],
       ['ETag', tag],
       // Asked for again each time, and sent only if it has changed: with the next version.

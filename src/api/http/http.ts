@@ -79,11 +79,11 @@ function addPages(
   { client: routes, peer }: Record<'client' | 'peer', HttpRoutes>,
   ports: HttpPorts & GatewayCallPorts,
 ): void {
-  const { hasGateway = true, consoleFiles } = ports.options;
+  const { hasGateway = true, consoleFiles, readManualPack } = ports.options;
   if (!hasGateway) return;
   const gateway = addGateway(routes, ports);
   if (consoleFiles === undefined) return;
-  addConsole(routes, ports.server, consoleFiles);
+  addConsole(routes, ports.server, consoleFiles, readManualPack);
   routes.below(CONSOLE_PREFIX, (exchange) =>
     gateway.answerConsole(exchange, new MeteredSocket(ports.server.host.clock)),
   );

@@ -9,6 +9,7 @@ import { Refusal } from '../../base/refusal.js';
 import { Member } from '../../embed/member.js';
 import { resolverProcess } from '../../host/node/dns/resolver-process.js';
 import { consoleFiles } from '../../host/node/inlined-files.js';
+import { readManualPack } from '../../host/node/assets/manual-file.js';
 import { createNodeHost } from '../../host/node/node-host.js';
 import { sampleServerProcess } from '../../host/node/node-process.js';
 import type { Tracing } from '../../rpc/call-trace.js';
@@ -79,6 +80,7 @@ function startMember(start: Start, running: Running): void {
         ...settings.listener.http,
         process: processView(program),
         consoleFiles: consoleFiles(),
+        readManualPack,
       },
       audit,
       startSpan: tracing?.startSpan,

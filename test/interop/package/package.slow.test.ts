@@ -38,6 +38,8 @@ console.log(etcd.client instanceof Client, refusal instanceof EtcdError);
 await etcd.client.rpc.auth.userAdd({ name: 'a', password: 'b' });
 const client = new Client({ endpoints: etcd.endpoints });
 console.log((await client.kv.get('a')).text);
+const manual = await fetch(etcd.endpoints[0] + '/console/manual.json');
+if (!manual.ok) console.log(await manual.text());
 client.close();
 await etcd.stop();
 `;
@@ -71,6 +73,8 @@ startEtcd().then(async (etcd) => {
   await client.rpc.auth.userAdd({ name: 'a', password: 'b' });
   const error = await etcd.client.kv.put('a', 'b', { lease: 1n }).catch((error) => error);
   const page = await fetch(etcd.endpoints[0] + '/console/');
+  const manual = await (await fetch(etcd.endpoints[0] + '/console/manual.json')).text();
+  if (!manual.includes('bundled etcd-ts without it')) console.log(manual);
   console.log(error instanceof EtcdError, page.status, typeof Raft);
   client.close();
   await etcd.stop();
