@@ -15,6 +15,7 @@ import { Banners, Header, titleOf } from './pages/frame.js';
 import { KeysPage } from './pages/keys/keys-page.js';
 import { LeasesPage } from './pages/leases-page.js';
 import { Login } from './pages/login.js';
+import { ManualPage, useManual } from './pages/manual.js';
 import { SpacePage } from './pages/space-page.js';
 import { TrafficPage } from './pages/traffic-page.js';
 import { AppContext, type Dialog, type Notice } from './ui/context.js';
@@ -24,7 +25,7 @@ import { useVersion } from './ui/hooks.js';
 import type { Page } from './ui/place.js';
 import { useRouter } from './ui/router.js';
 
-const PAGE_VIEWS: Readonly<Record<Page, () => ComponentChildren>> = {
+const PAGE_VIEWS: Readonly<Record<Exclude<Page, 'manual'>, () => ComponentChildren>> = {
   overview: OverviewPage,
   keys: KeysPage,
   changes: ChangesPage,
@@ -62,8 +63,12 @@ function Console(): VNode {
   };
   const router = useRouter(session?.isRoot === false ? 'keys' : 'overview', open);
   const { page, key } = router.place;
+  const isManual = page === 'manual';
+  const manual = useManual(isManual);
 
   useLayoutEffect(() => {
+    // The manual names the page that it shows.
+    if (isManual && manual.view) return;
     document.title = key === undefined ? `${titleOf(page)}, etcd-ts` : keyText(key);
   }, [page, key]);
   useLayoutEffect(() => setDialog(undefined), [page, isLoginRequired, restores]);
@@ -86,12 +91,13 @@ function Console(): VNode {
         theme={theme}
         toggleTheme={toggleTheme}
       />
-      {isLoginRequired && <Login gateway={gateway} monitor={monitor} />}
+      {isLoginRequired && !isManual && <Login gateway={gateway} monitor={monitor} />}
       {session && !isLoginRequired && <Banners />}
-      <main key={page + restores} hidden={isLoginRequired}>
+      <main key={isManual ? page : page + restores} hidden={isLoginRequired && !isManual}>
         <h1 class="visually-hidden">{titleOf(page)}</h1>
-        {session && <PageView key={session.user} page={page} />}
-        {!session && monitor.error && (
+        {isManual && <ManualPage load={manual} router={router} />}
+        {!isManual && session && <PageView key={session.user} page={page} />}
+        {!isManual && !session && monitor.error && (
           <Empty title={monitor.error}>Retrying every two seconds.</Empty>
         )}
       </main>
@@ -118,7 +124,7 @@ function Console(): VNode {
 }
 
 /** A page that fails to render leaves the navigation working. */
-function PageView({ page }: { page: Page }): VNode {
+function PageView({ page }: { page: keyof typeof PAGE_VIEWS }): VNode {
   const [error] = useErrorBoundary((cause) => reportError(cause));
   const View = PAGE_VIEWS[page];
   return error ? <Empty title="This page could not be displayed">{String(error)}</Empty> : <View />;

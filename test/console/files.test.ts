@@ -21,9 +21,13 @@ async function rootResponse(url: string, accept: string, method = 'GET'): Promis
 test('the files of the console', async (t) => {
   const { clientUrl } = await startServer(t);
   let sizeBytes = 0;
-  const script = await (await fetch(`${clientUrl}/console/console.js`)).text();
-  const chunks = Array.from(script.matchAll(/"\.\/([\w-]+\.js)"/g), ([, name]) => name);
-  assert.ok(chunks.some((name) => name.startsWith('syntax')));
+  const chunks = new Set(['console.js']);
+  for (const chunk of chunks) {
+    const script = await (await fetch(`${clientUrl}/console/${chunk}`)).text();
+    // The manual is loaded only on request.
+    for (const [, name] of script.matchAll(/"\.\/(?!manual)([\w-]+\.js)"/g)) chunks.add(name);
+  }
+  assert.ok([...chunks].some((name) => name.startsWith('syntax')));
   for (const name of new Set([...FILES, ...chunks])) {
     const answer = await fetch(`${clientUrl}/console/${name}`);
     assert.equal(answer.headers.get('content-encoding'), 'gzip');
@@ -87,7 +91,7 @@ test('times of revisions', async (t) => {
 
 test('no console without the gateway', async (t) => {
   const { clientUrl } = await startServer(t, { flags: ['--enable-grpc-gateway=false'] });
-  for (const name of [...FILES, 'times', 'session', 'cluster', 'history']) {
+  for (const name of [...FILES, 'manual.json', 'times', 'session', 'cluster', 'history']) {
     assert.equal((await fetch(`${clientUrl}/console/${name}`)).status, 404);
   }
   assert.equal(await rootResponse(clientUrl, BROWSER_ACCEPT), NOT_FOUND);

@@ -1,14 +1,11 @@
 // A first visit to the console of a Kubernetes and Patroni store.
 
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Browser } from '../harness/browser/browser.js';
 import { ConsolePage } from '../harness/browser/console-page.js';
 import { ask, base64, fillStore, put } from '../harness/browser/demo-store.js';
 import { startServer } from '../harness/built-server.js';
-import { ROOT } from '../harness/oracles.js';
 
 /** The cases share a member and a tab. */
 export async function firstVisit(t: TestContext, browser: Browser): Promise<void> {
@@ -20,7 +17,6 @@ export async function firstVisit(t: TestContext, browser: Browser): Promise<void
     assert.equal(await page.read('.brand'), 'etcd-ts');
     assert.equal(await page.tab.title(), 'Overview, etcd-ts');
   });
-  await t.test('it names pages of the manual that exist', () => manual(page));
   await t.test('a tile and a finding give a size in the same unit', async () => {
     const unit = /\d (\w*B)/.exec(await page.read('.tile', 'Largest database'))?.[1];
     const finding = await page.find('.badge', 'space').getAttribute('title');
@@ -29,14 +25,6 @@ export async function firstVisit(t: TestContext, browser: Browser): Promise<void
   await t.test('Changes hides lease renewals, and counts them', () => renewals(page, clientUrl));
   await t.test('Keys opens the prefix with most keys', () => dominantPrefix(page, clientUrl));
   await page.close();
-}
-
-async function manual(page: ConsolePage): Promise<void> {
-  await page.click('[aria-label=Manual]');
-  const paths = (await page.read('dialog')).match(/docs\/\S+/g) ?? [];
-  assert.ok(paths.some((path) => path.endsWith('CONSOLE.md')));
-  for (const path of paths) assert.ok(existsSync(join(ROOT, path)), path);
-  await page.click('dialog button', 'Close');
 }
 
 async function renewals(page: ConsolePage, clientUrl: string): Promise<void> {

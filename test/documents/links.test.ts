@@ -64,6 +64,8 @@ test('pages and headings that messages, packaging and schemas name exist', () =>
         join(folder, name),
       ),
     )
+    // These tests invent their pages.
+    .filter((file) => !/^src.console.manual.*\.test\.ts$/.test(file))
     .filter((file) => statSync(join(ROOT, file)).isFile());
   const named = files.flatMap((file) => linksIn(file).map((link) => ({ file, link })));
   assert.ok(named.some(({ link }) => link.startsWith(`${RECOVERY_PAGE}#`)));

@@ -10,7 +10,6 @@ import { countText } from '../format/quantities.js';
 import { type Dialog, type Router, useApp } from '../ui/context.js';
 import { Button } from '../ui/controls.js';
 import { PAGES, type Page } from '../ui/place.js';
-import { manualDialog } from './manual.js';
 
 const PAGES_WITH_HISTORY: readonly Page[] = ['keys', 'changes'];
 
@@ -30,7 +29,9 @@ export function Header({ monitor, router, open, theme, toggleTheme }: HeaderProp
   const { cluster, session, error, isLoginRequired } = monitor;
   const { place } = router;
   const health = error ? { label: 'Unreachable', tone: 'bad' } : cluster && healthOf(cluster);
-  const linkTo = (page: Page): string => router.link({ page, key: undefined, change: undefined });
+  const linkTo = (page: Page): string =>
+    router.link({ page, key: undefined, change: undefined, manual: undefined });
+  const pages: readonly Page[] = isLoginRequired ? ['manual'] : PAGES;
   const themeLabel = `Use the ${theme === 'dark' ? 'light' : 'dark'} theme`;
   const logOut = (): void => {
     if (session?.hasLeader) router.guard(() => monitor.logOut());
@@ -57,16 +58,12 @@ export function Header({ monitor, router, open, theme, toggleTheme }: HeaderProp
         etcd-ts
       </a>
       <nav>
-        {!isLoginRequired &&
-          PAGES.map((page) => (
-            <a
-              key={page}
-              href={linkTo(page)}
-              aria-current={page === place.page ? 'page' : undefined}
-            >
-              {titleOf(page)}
-            </a>
-          ))}
+        {isLoginRequired && place.page === 'manual' && <a href={linkTo('overview')}>Log in</a>}
+        {pages.map((page) => (
+          <a key={page} href={linkTo(page)} aria-current={page === place.page ? 'page' : undefined}>
+            {titleOf(page)}
+          </a>
+        ))}
       </nav>
       {health && (
         <a class={`badge pulse ${health.tone}`} href={linkTo('overview')} aria-live="polite">
@@ -76,16 +73,6 @@ export function Header({ monitor, router, open, theme, toggleTheme }: HeaderProp
       {cluster && (
         <Button class="plain" title="View an earlier revision" onClick={viewPast}>
           Revision {countText(cluster.revision)}
-        </Button>
-      )}
-      {session && (
-        <Button
-          class="plain"
-          title="Manual"
-          aria-label="Manual"
-          onClick={() => open(manualDialog())}
-        >
-          ?
         </Button>
       )}
       <Button

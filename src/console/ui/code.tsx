@@ -23,7 +23,7 @@ function languageOf(text: string): string | undefined {
   return /^[\w.-]+:(\s|$)/m.test(text) ? 'yaml' : undefined;
 }
 
-function spans(tokens: TokenStream): ComponentChildren {
+export function spans(tokens: TokenStream): ComponentChildren {
   if (typeof tokens === 'string') return tokens;
   if (Array.isArray(tokens)) return tokens.map(spans);
   return <span data-token={tokens.type}>{spans(tokens.content)}</span>;

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren, ComponentProps, VNode } from 'preact';
 import type { Tone } from '../data/cluster.js';
+import { Cited } from './cited.js';
 import { type Dialog, useApp } from './context.js';
 import type { LiveState, Loaded } from './hooks.js';
 
@@ -78,7 +79,7 @@ export function LiveBadge({ state }: { state: LiveState }): VNode {
 export function ErrorText({ children }: Parent): VNode | null {
   return children ? (
     <p class="complaint" role="alert">
-      {children}
+      {typeof children === 'string' ? <Cited text={children} /> : children}
     </p>
   ) : null;
 }

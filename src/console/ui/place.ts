@@ -16,6 +16,7 @@ export const PAGES = [
   'leases',
   'cluster',
   'access',
+  'manual',
 ] as const;
 export type Page = (typeof PAGES)[number];
 
@@ -32,7 +33,21 @@ export interface Place {
   readonly isExact?: boolean;
   /** What Traffic shows, named like the flags of `etcdctl top`. The page validates the values. */
   readonly traffic?: TrafficChoices;
+  readonly manual?: ManualPlace | undefined;
 }
+
+export interface ManualPlace {
+  /** The page's path in the repository. The default is the index. */
+  readonly path?: string | undefined;
+  /** An anchor, or the text of a heading. */
+  readonly section?: string | undefined;
+  /** Words to show within the section. */
+  readonly phrase?: string | undefined;
+  /** The results of this search are shown instead of the page. */
+  readonly query?: string | undefined;
+}
+
+const MANUAL_FIELDS = ['path', 'section', 'phrase', 'query'] as const;
 
 const TRAFFIC_FIELDS = ['by', 'sort', 'window'] as const;
 export type TrafficChoices = { readonly [Name in (typeof TRAFFIC_FIELDS)[number]]?: string };
@@ -51,10 +66,24 @@ export function parsePlace(hash: string): Place {
     ...(name === 'traffic' && {
       traffic: Object.fromEntries(TRAFFIC_FIELDS.map((field) => [field, fields.get(field)])),
     }),
+    ...(name === 'manual' && { manual: parseManualPlace(query) }),
   };
 }
 
-export function placeHash({ page, prefix, key, change, at, isExact, traffic = {} }: Place): string {
+export function manualHash(manual: ManualPlace): string {
+  return placeHash({ page: 'manual', prefix: '', manual });
+}
+
+export function placeHash({
+  page,
+  prefix,
+  key,
+  change,
+  at,
+  isExact,
+  traffic = {},
+  manual = {},
+}: Place): string {
   const parts = [
     prefix !== '' && `in=${encodeKey(prefix)}`,
     key !== undefined && `key=${encodeKey(key)}`,
@@ -64,8 +93,21 @@ export function placeHash({ page, prefix, key, change, at, isExact, traffic = {}
     ...TRAFFIC_FIELDS.map(
       (name) => page === 'traffic' && traffic[name] !== undefined && `${name}=${traffic[name]}`,
     ),
+    ...(page === 'manual' ? manualParts(manual) : []),
   ].filter((part) => part !== false);
   return `#${page}${parts.length > 0 ? '?' : ''}${parts.join('&')}`;
+}
+
+function parseManualPlace(query: string): ManualPlace {
+  const fields = new URLSearchParams(query);
+  return Object.fromEntries(MANUAL_FIELDS.map((name) => [name, fields.get(name) || undefined]));
+}
+
+function manualParts(manual: ManualPlace): string[] {
+  return MANUAL_FIELDS.flatMap((name) => {
+    const value = manual[name];
+    return value ? new URLSearchParams({ [name]: value }).toString().replaceAll('%2F', '/') : [];
+  });
 }
 
 function splitOnce(part: string): [string, string] {

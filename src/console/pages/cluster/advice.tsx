@@ -3,13 +3,18 @@
 import type { VNode } from 'preact';
 import { PLACEHOLDERS } from '../../../client/admin/doctor/commands.js';
 import type { Finding, Step } from '../../../client/admin/doctor/facts.js';
+import { Cited } from '../../ui/cited.js';
 import { Command } from '../../ui/copy.js';
 
 export function Advice({ finding: { fix, commands, steps } }: { finding: Finding }): VNode {
   if (steps) return <Steps steps={steps} />;
   return (
     <>
-      {fix && <p>{fix}</p>}
+      {fix && (
+        <p>
+          <Cited text={fix} />
+        </p>
+      )}
       {commands && <Command text={commands.join('\n')} />}
     </>
   );
@@ -22,7 +27,7 @@ function Steps({ steps }: { steps: readonly Step[] }): VNode {
       <ol class="steps">
         {steps.map(({ text, commands }) => (
           <li key={text}>
-            {text}
+            <Cited text={text} />
             {commands.map((line, at) => (
               <Command key={at} text={line} />
             ))}

@@ -1,8 +1,10 @@
 // What is wrong with the cluster and what to do next: lost quorum, missing members and alarms.
 
 import type { VNode } from 'preact';
+import { QUORUM_LOSS_SECTION, RECOVERY_PAGE } from '../../../client/admin/doctor/wording.js';
 import { type Cluster, divergenceOf, hexOf, type Member } from '../../data/cluster.js';
 import { countOf, durationText } from '../../format/quantities.js';
+import { Cited } from '../../ui/cited.js';
 import { useApp } from '../../ui/context.js';
 import { Action } from '../../ui/controls.js';
 import { compact, defragment, disarm, removeMember, saveSnapshot } from './actions.js';
@@ -55,7 +57,8 @@ export function RecoverySteps({ cluster }: { cluster?: Cluster }): VNode {
         recovers without data loss.
       </li>
       <li>
-        <b>If a majority is lost for good,</b> continue from the most recent copy.{' '}
+        <b>If a majority is lost for good,</b> continue from the most recent copy:{' '}
+        <Cited text={`${QUORUM_LOSS_SECTION}.`} />{' '}
         {recovery ? (
           <>
             <p class="quiet">{recovery.message}</p>
@@ -129,7 +132,8 @@ function MissingMember({ cluster, member }: { cluster: Cluster; member: Member }
       <p>
         <b>Next step:</b> start etcd on its host, and check that member {cluster.local?.label} can
         reach <code>{member.peerUrls.join(', ')}</code>. If its data is lost, remove the member
-        first and then add a replacement.
+        first and then add a replacement:{' '}
+        <Cited text={`see "Replace a member" in ${RECOVERY_PAGE}.`} />
       </p>
       {session.isRoot && (
         <div class="actions">

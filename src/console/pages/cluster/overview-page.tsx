@@ -6,6 +6,7 @@ import type { Finding } from '../../../client/admin/doctor/facts.js';
 import { type Cluster, healthOf, hexOf } from '../../data/cluster.js';
 import { metricsOf } from '../../data/findings.js';
 import { countOf, countText, durationText, sizeText } from '../../format/quantities.js';
+import { Cited, CitedSections } from '../../ui/cited.js';
 import { useApp } from '../../ui/context.js';
 import { Badge, Bar, Card, Page, Table, Tile } from '../../ui/controls.js';
 import { Advice } from './advice.js';
@@ -148,13 +149,16 @@ function findingView(finding: Finding, at: number): VNode {
     <div key={`${check} ${member} ${at}`} class="finding">
       <Badge tone={tone}>{label}</Badge>
       {fix ? (
-        <details>
-          <summary>{message}</summary>
-          <Advice finding={finding} />
-        </details>
+        <div>
+          <details>
+            <summary>{message}</summary>
+            <Advice finding={finding} />
+          </details>
+          <CitedSections text={`${message} ${fix}`} />
+        </div>
       ) : (
         <p>
-          <b>{check}:</b> {message}
+          <b>{check}:</b> <Cited text={message} />
         </p>
       )}
     </div>

@@ -1,0 +1,62 @@
+// The ranking and the snippets of the manual's search.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Manual } from './manual.js';
+import { ManualSearch } from './search.js';
+
+const FILLER = 'Other words fill this long section. '.repeat(20);
+
+async function find(texts, query) {
+  const search = await ManualSearch.of(new Manual({ texts, images: {} }), async () => {});
+  return search.find(query);
+}
+
+async function ranking(markdown, query) {
+  const { hits } = await find({ 'docs/a.md': `# Page\n${markdown}` }, query);
+  return hits.map(({ section }) => section);
+}
+
+function textOf(fragments) {
+  return fragments.map(({ text, isMatch }) => (isMatch ? `[${text}]` : text)).join('');
+}
+
+test('a heading ranks above text, and a phrase above its words', async () => {
+  assert.deepEqual(await ranking('## A\nquota\n## Quota\nb', 'quota'), ['quota', 'a']);
+  const markdown = '## A\nleader, no\n## B\nIt has `no leader` now.\n## C\nleader';
+  assert.deepEqual(await ranking(markdown, 'no leader'), ['b', 'a']);
+});
+
+test('procedures rank above reference pages, and those above the changelog', async () => {
+  const paths = ['CHANGELOG.md', 'docs/reference/a.md', 'docs/operating/a.md'];
+  const { hits } = await find(Object.fromEntries(paths.map((path) => [path, '# A\nwal'])), 'wal');
+  assert.deepEqual(
+    hits.map(({ path }) => path),
+    paths.toReversed(),
+  );
+});
+
+test('flags, metrics, prefixes and plurals are found, but not comments', async () => {
+  const markdown = '## A\n| `--auto-reclaim` |\n|-|\n| lease |\n## B\n~~~\nhas_leader\n~~~\n';
+  for (const query of ['--auto-reclaim', 'RECL', 'leases'])
+    assert.deepEqual(await ranking(markdown, query), ['a'], query);
+  assert.deepEqual(await ranking(markdown, 'has_leader'), ['b']);
+  for (const query of ['hidden', '', '(['])
+    assert.deepEqual(await ranking('<!-- hidden -->', query), [], query);
+});
+
+test('a typing error or an unknown word gives similar sections', async () => {
+  for (const query of ['quorom', 'quorum 8e9e05c52164694d']) {
+    const { count, isExact } = await find({ 'docs/a.md': '# A\nquorum' }, query);
+    assert.deepEqual([count, isExact], [1, false], query);
+  }
+});
+
+test('a snippet is the passage with the phrase or the most words', async () => {
+  const text = `# Disks\nA disk. ${FILLER} The full disks stop. ${FILLER} A disk is full. ${FILLER}`;
+  const [scattered] = (await find({ 'docs/a.md': text }, 'disk full')).hits;
+  assert.match(textOf(scattered.snippet), /^… .{30,60} The \[full\] \[disks\] stop\..{100,200} …$/);
+  assert.equal(textOf(scattered.title), '[Disks]');
+  const [phrase] = (await find({ 'docs/a.md': `${text} Disk: full` }, 'disk full')).hits;
+  assert.match(textOf(phrase.snippet), /\[Disk\]: \[full\]$/);
+});
