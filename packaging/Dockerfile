@@ -17,6 +17,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund \
   && node tools/build.mjs --bundles \
   && rm -r dist/bin/console dist/bin/*.map \
   && install -d /image/opt/etcd/dist /image/usr/local/bin /image/var/etcd /image/var/lib \
+  && cp --parents $(node tools/build/manual-sources.mjs) /image/opt/etcd/ \
   && mv bin package.json LICENSE packaging/image/* /image/opt/etcd/ \
   && mv dist/bin /image/opt/etcd/dist/ \
   && chmod -R a+rX /image \

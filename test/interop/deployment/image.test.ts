@@ -83,6 +83,9 @@ test('the default command serves a published port', options, async (t) => {
   );
   const yaml = 'echo "name: [" > /tmp/yaml; etcd --config-file /tmp/yaml';
   assert.match((await container.exec(['sh', '-c', yaml])).stderr, /yaml: line 2/);
+  const { texts } = await (await fetch(`${OUTSIDE}/console/manual.json`)).json();
+  for (const path of ['docs/operating/DISASTER_RECOVERY.md', 'test/interop/differences.yaml'])
+    assert.equal((await container.exec(['cat', `/opt/etcd/${path}`])).stdout, texts[path]);
   assert.equal(await container.stop(), 0);
   const files = fs.readdirSync(join(image.rootfs, 'opt'), { recursive: true, encoding: 'utf8' });
   assert.deepEqual(
