@@ -3,10 +3,11 @@
 
 import type { VNode } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useState } from 'preact/hooks';
+import type manualView from '../manual/manual-view.js';
 import type { Router } from '../ui/context.js';
 import { Button, Empty } from '../ui/controls.js';
 
-type View = (router: Router) => VNode;
+type View = ReturnType<typeof manualView>;
 
 export interface ManualLoad {
   readonly view?: View;
@@ -51,14 +52,14 @@ async function loadView(): Promise<View> {
     const reason = (await response.text()).slice(0, 200).trim();
     throw new Error(`The server responded with HTTP ${response.status}: ${reason}.`);
   }
-  const [files, { default: manualView }] = await Promise.all([
+  const [files, { default: createView }] = await Promise.all([
     response.json(),
     import('../manual/manual-view.js'),
     loadStyles(),
   ]).catch(() => {
     throw new Error('Reload this page. If the member was upgraded in place, restart it first.');
   });
-  return manualView(files);
+  return createView(files);
 }
 
 function loadStyles(): Promise<unknown> {
