@@ -218,7 +218,10 @@ export const CLUSTER_CASES: Cases = {
     await page.tab.reload();
     assert.match(
       await page.read('.incident', 'reaches 1 of 3 voters'),
-      /Restart the members.*Member a has revision \d+.*etcdutl recover DATA_DIR\.\w+ file:/s,
+      // Only the stage with authentication has a backup.
+      hasAuth
+        ? /Restart the members.*Member a has revision \d+.*etcdutl recover DATA_DIR\.\w+ file:/s
+        : /Restart the members.*Member a has revision \d+.*If there is a backup.*etcdutl recover DATA_DIR/s,
     );
     assert.equal(
       await page.read('.incident .steps li:last-child code'),
