@@ -596,7 +596,10 @@ export class RangeWork implements Work {
   private mayRead(slice: Slice): boolean {
     if (this.next < this.fetchedEnd) return true;
     const { backend } = this.source;
-    if (backend.pageMisses() === this.missesSeen || !backend.needsPrefetch()) return true;
+    if (backend.pageMisses() === this.missesSeen) return true;
+    // On a slow disk, even a few reads for each of several requests would delay the heartbeats.
+    const isFileCached = backend.isFileCached();
+    if (isFileCached !== undefined) return isFileCached;
     if (slice.valuesLeft === 0) return false;
     slice.valuesLeft--;
     return true;

@@ -189,8 +189,8 @@ class MemoryBackend implements Backend {
     return this.reads;
   }
 
-  needsPrefetch(): boolean {
-    return true;
+  isFileCached(): boolean | undefined {
+    return undefined;
   }
 
   prefetchRevisions(

@@ -509,8 +509,8 @@ export class Store implements Backend {
     return this.files.pageMisses();
   }
 
-  needsPrefetch(): boolean {
-    return this.files.file.isCached?.() !== true;
+  isFileCached(): boolean | undefined {
+    return this.files.file.isCached?.();
   }
 
   prefetchRevisions(
@@ -521,7 +521,7 @@ export class Store implements Backend {
   ): void {
     const missing = (): number[] =>
       missingLeaves(this.files.database, this.place('key'), { mains, subs, count });
-    this.files.fetch(this.needsPrefetch() ? this.reading(missing) : [], done);
+    this.files.fetch(this.isFileCached() ? [] : this.reading(missing), done);
   }
 
   pinRoot(done: (pin: RootPin) => void, sealed?: () => void): void {

@@ -201,11 +201,14 @@ export interface Backend {
 
   /** Pages that reads have fetched from the file at once so far: what a prefetch is to save. */
   pageMisses(): number;
-  /** False while a miss costs less than a prefetch, because the kernel has the file in its cache. */
-  needsPrefetch(): boolean;
+  /**
+   * True while a miss costs less than a prefetch, because the kernel has the file in its cache. False
+   * after slow reads, and undefined if the host does not measure them.
+   */
+  isFileCached(): boolean | undefined;
   /**
    * Brings the leaf pages of revisions into the cache: the first `count` pairs (mains[i], subs[i]),
-   * in any order, if `needsPrefetch`. `done` in a later event.
+   * in any order, unless `isFileCached`. `done` in a later event.
    */
   prefetchRevisions(mains: Float64Array, subs: Float64Array, count: number, done: () => void): void;
 
