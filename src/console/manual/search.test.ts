@@ -45,6 +45,12 @@ test('flags, metrics, prefixes and plurals are found, but not comments', async (
     assert.deepEqual(await ranking('<!-- hidden -->', query), [], query);
 });
 
+test('a pasted error is found without the prefixes of the client and the server', async () => {
+  const markdown = '## A\n`request timed out`\n## B\nAn error of etcdserver: timed request out';
+  for (const prefix of ['Error: ', 'rpc error: code = Unavailable desc = ', ''])
+    assert.deepEqual(await ranking(markdown, `${prefix}etcdserver: request timed out`), ['a', 'b']);
+});
+
 test('a typing error or an unknown word gives similar sections', async () => {
   for (const query of ['quorom', 'quorum 8e9e05c52164694d']) {
     const { count, isExact } = await find({ 'docs/a.md': '# A\nquorum' }, query);

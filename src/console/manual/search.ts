@@ -11,6 +11,8 @@ const HITS_MAX = 40;
 const QUERY_WORDS_MAX = 32;
 const FIELD_WEIGHTS = { title: 4, pageTitle: 1.5, text: 1 };
 const PHRASE_WEIGHT = 3;
+/** What clients put before a pasted error. The manual lists the errors without them. */
+const ERROR_PREFIXES = /^\s*(Error: |rpc error: code = \w+ desc = |etcdserver: |mvcc: )+(?=\S)/;
 /** Tried in order, until one finds something: all words, all with typing errors, any word. */
 const ATTEMPTS: readonly SearchOptions[] = [
   { combineWith: 'AND' },
@@ -66,7 +68,7 @@ export class ManualSearch {
   }
 
   find(input: string): Results {
-    const query = wordsOf(input).slice(0, QUERY_WORDS_MAX).join(' ');
+    const query = wordsOf(input.replace(ERROR_PREFIXES, '')).slice(0, QUERY_WORDS_MAX).join(' ');
     const phrase = phraseOf(query);
     for (const [attempt, options] of ATTEMPTS.entries()) {
       const found = this.index.search(query, options);
