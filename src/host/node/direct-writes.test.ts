@@ -25,6 +25,15 @@ function isDirect(fd: number): boolean {
   return (value & fs.constants.O_DIRECT) !== 0;
 }
 
+/** Other tests of this process may still be closing descriptors of their own. */
+function descriptorsOf(path: string): number {
+  const { dev, ino } = fs.statSync(path);
+  return fs.readdirSync('/proc/self/fd').filter((fd) => {
+    const stat = fs.statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false });
+    return stat?.dev === dev && stat.ino === ino;
+  }).length;
+}
+
 /** Writes random bytes, checks that they read back, and returns the kind of each system call. */
 async function write(t: TestContext, ranges: number[][], firstCallBytes = Infinity) {
   const root = fs.mkdtempSync(join(parent, 'etcd-ts-direct-'));
@@ -41,7 +50,6 @@ async function write(t: TestContext, ranges: number[][], firstCallBytes = Infini
     syncBuiltinESMExports();
     fs.rmSync(root, { recursive: true });
   });
-  const descriptors = fs.readdirSync('/proc/self/fd').length;
   const path = join(root, 'f');
   const file = new NodeDisk(createBorder(assert.ifError)).open(path, {
     mode: 'create',
@@ -53,8 +61,9 @@ async function write(t: TestContext, ranges: number[][], firstCallBytes = Infini
     // This also fills the page cache, which the next direct write has to invalidate.
     assert.ok(bytes.equals(fs.readFileSync(path).subarray(at, at + sizeBytes)));
   }
+  assert.equal(descriptorsOf(path), 2);
   file.close();
-  assert.equal(fs.readdirSync('/proc/self/fd').length, descriptors);
+  assert.equal(descriptorsOf(path), 0);
   return calls.join(' ');
 }
 

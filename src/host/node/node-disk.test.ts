@@ -113,9 +113,16 @@ test(
       (done) => file.sync(done),
       (done) => file.truncate(0, done),
     ];
+    const besideWork = (call) => {
+      const completion = new Promise(call);
+      for (const endMs = performance.now() + 2; performance.now() < endMs; );
+      return completion;
+    };
+    // The first call shows that the loop is busy.
+    await besideWork(calls[0]);
     for (const call of calls) {
       const beforeUs = file.loopWaitUs;
-      await new Promise(call);
+      await besideWork(call);
       assert.ok(file.loopWaitUs > beforeUs, String(call));
     }
     file.close();

@@ -245,7 +245,7 @@ async function withSavedIndex(loggedIndex, prepare) {
     new PageChecksums(PAGE, new Uint32Array(2)),
     true,
   );
-  file.onDurable({ loggedIndex, logOwner: Number(MEMBER_ID) });
+  file.onCommit([], { loggedIndex, logOwner: Number(MEMBER_ID) });
   await new Promise((done) => file.flush(done));
   prepare(world);
   const { lastIndex, hasLogWitness } = world.survey();
