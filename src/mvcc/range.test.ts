@@ -331,6 +331,8 @@ test('range: values that the kernel has cached are not fetched ahead', () => {
 test('range: on a slow disk, a short list blocks for only one read', () => {
   const w = world();
   for (let i = 0; i < 20; i++) ok(w.put(`k${i}`, 'v'));
+  ok(w.range('k', 'l'));
+  assert.equal(w.backend.prefetched, 0);
   w.backend.isFileCached = () => false;
   assert.equal(ok(w.range('k', 'l')).kvsCount, 20);
   assert.equal(w.backend.prefetched, 19);
