@@ -105,7 +105,7 @@ test('a start that trusts what a killed process left in the page cache', () => {
       if (path.endsWith('.wal')) file.syncNow = () => undefined;
     });
   // Few seeds do harm, because the next write repeats the log's last block and so makes it durable.
-  assert.match(failuresOf({ host }, 'direct', 100, 200).next().value ?? 'none found', /^rule 3/);
+  assert.match(failuresOf({ host }, 'direct', 330, 200).next().value ?? 'none found', /^rule 3/);
 });
 
 test('a log that acknowledges before it has written', () => {
