@@ -13,6 +13,7 @@ const HEADLINES: readonly (readonly [label: string, row: string, metric: string]
   ['Kubernetes workload on three members, updates/s', 'Kubernetes, saturated', 'updates/s'],
   ['1,000 clients on three members, puts/s', 'Puts of 1,000 clients', 'requests/s'],
   ['One client on three fresh members, puts/s', "One client's puts, fresh", 'requests/s'],
+  ['CPU of three members at 50 puts/s, ms/s', '50 puts/s, warm', 'CPU of all members, ms/s'],
   [
     'Write pause on a surviving member after `kill -9` of the leader, ms',
     '`kill -9` of the leader',
@@ -30,12 +31,15 @@ const HEADLINES: readonly (readonly [label: string, row: string, metric: string]
 export function benchmarkPages(): Record<string, string> {
   const results = Object.values(publishedResults());
   const samples: Samples = Object.assign({}, ...results.map((result) => result.samples));
-  const runs = [...new Set(results.map(({ run }) => `Recorded with ${run}.\n\n`))].join('');
-  const all = [
-    ['Workload', 'Metric', 'etcd-ts', 'Go etcd', 'Ratio', 'Spread'],
-    ['---', '---', '--:', '--:', '--:', '--:'],
-    ...linesOf(samples),
-  ];
+  const runs = [...new Set(results.map(({ run }) => run))].map((run) => {
+    const lines = results.flatMap((result) => (result.run === run ? linesOf(result.samples) : []));
+    const table = tableOf([
+      ['Workload', 'Metric', 'etcd-ts', 'Go etcd', 'Ratio', 'Spread'],
+      ['---', '---', '--:', '--:', '--:', '--:'],
+      ...lines,
+    ]);
+    return `Recorded with ${run}.\n\n${table}`;
+  });
   const headlines = [
     ['', 'etcd-ts', 'Go etcd 3.7', 'Ratio', 'Spread'],
     ['---', '--:', '--:', '--:', '--:'],
@@ -45,7 +49,7 @@ export function benchmarkPages(): Record<string, string> {
     }),
   ];
   return Object.fromEntries([
-    pageWith('docs/reference/BENCHMARKS.md', runs + tableOf(all)),
+    pageWith('docs/reference/BENCHMARKS.md', runs.join('\n')),
     pageWith('README.md', tableOf(headlines)),
   ]);
 }
