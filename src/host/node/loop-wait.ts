@@ -4,7 +4,7 @@
 // last poll that did not deliver it, so only the loop's work since then counts as waiting. That is
 // at most two iterations per call: a slow disk stays visible however busy the loop is.
 //
-// Watching each iteration costs a lightly loaded member 5 % of its CPU time, so it begins only when the loop
+// Watching each iteration costs a lightly loaded member a few percent, so it begins only when the loop
 // was busy during the previous call. Otherwise all of a long stretch of work counts, unless polls have
 // shown that the disk is slow.
 

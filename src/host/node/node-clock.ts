@@ -24,7 +24,7 @@ import { clearImmediate, clearTimeout, setImmediate, setTimeout, wallMs } from '
 /** setTimeout takes 31 bits; longer waits are made of several. */
 const NODE_DELAY_MS_MAX = 2_147_483_647;
 
-/** A third of the timers would fire early, and wake the process twice. From this delay on, they wait 1 ms more. */
+/** A timer that fires early wakes the process twice. From this delay on, it waits 1 ms more instead. */
 const MARGIN_FROM_MS = 50;
 
 export const nodeClock: Clock = {
