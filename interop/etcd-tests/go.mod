@@ -2,7 +2,7 @@ module etcd-ts/interop/etcd-tests
 
 go 1.26.0
 
-require go.etcd.io/etcd/tests/v3 v3.7.3
+require go.etcd.io/etcd/tests/v3 v3.7.4
 
 require (
 	github.com/VividCortex/ewma v1.2.0 // indirect
