@@ -3,7 +3,7 @@
 
 const SECRET_NAME = /passw|secret|credential/i;
 /** `name:password` is one value for etcd. */
-const ACCOUNT_NAME = /^(-{0,2}(discovery|join)-user|ETCD_(DISCOVERY|JOIN)_USER)$/;
+const ACCOUNT_NAME = /^(-{0,2}(discovery|join)-user|ETCD\w*_USER(NAME)?)$/;
 const MASK = '***';
 
 /** The value of what is called `name`, as it may be told. */

@@ -12,6 +12,7 @@ import { type FlagValues, valueComplaint } from '../command/flag-set.js';
 import { durationText } from '../../base/quantities.js';
 import { quote } from '../command/go-text.js';
 import type { CommandContext } from './command-context.js';
+import { maskValue } from '../command/secrets.js';
 import { strayWarning } from '../command/stray-characters.js';
 
 const PREFIX = 'ETCDCTL_';
@@ -54,7 +55,9 @@ export function readEnvironment(call: CommandContext): void {
   }
   for (const [name, value] of Object.entries(environment).sort(([a], [b]) => (a < b ? -1 : 1))) {
     if (!name.startsWith(PREFIX) || used.has(name)) continue;
-    log.warn('unrecognized environment variable', { 'environment-variable': `${name}=${value}` });
+    log.warn('unrecognized environment variable', {
+      'environment-variable': `${name}=${maskValue(name, value ?? '')}`,
+    });
   }
   if (flags.boolean('debug')) printValues(call, rows);
 }
@@ -68,8 +71,9 @@ function printValues(call: CommandContext, rows: readonly FlagRow[]): void {
   for (const row of [...rows].sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const text = call.flags.text(row.name);
     if (row.isExtension && text === '') continue;
-    const isSecret = ['password', 'auth-jwt-token'].includes(row.name) && text !== '';
-    call.warn(`${variableOf(row)}=${isSecret ? '***' : valueText(row, call.flags)}`);
+    const variable = variableOf(row);
+    const isToken = row.name === 'auth-jwt-token' && text !== '';
+    call.warn(`${variable}=${isToken ? '***' : maskValue(variable, valueText(row, call.flags))}`);
   }
 }
 
