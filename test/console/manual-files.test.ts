@@ -15,6 +15,9 @@ import { ROOT } from '../harness/oracles.js';
 
 /** What an operator types, and a section that must be among the first three results. */
 const SEARCHES = {
+  'disk full': `${RECOVERY_PAGE}#the-disk-is-full`,
+  'no space left on device': `${RECOVERY_PAGE}#the-disk-is-full`,
+  'certificate expired': `${RECOVERY_PAGE}#a-certificate-has-expired`,
   'quorum loss': `${RECOVERY_PAGE}#recover-from-quorum-loss`,
   'database space exceeded': 'docs/operating/TROUBLESHOOTING.md#request-errors',
   'replace member': `${RECOVERY_PAGE}#replace-a-member`,
