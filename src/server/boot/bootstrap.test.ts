@@ -5,7 +5,9 @@ import { test } from 'node:test';
 import {
   assertOutcome,
   memberList,
+  reportingPeer,
   ScriptedPeers,
+  standingOf,
   urlOf,
   versions,
 } from '../../../test/doubles/scripted-peers.js';
@@ -113,6 +115,18 @@ test('a member that the cluster knows as started must not bootstrap again', () =
     ['it waits for a slow peer', { 2: WAITING, 3: running('n1', 1500) }, wait, STARTED],
   ])
     assertOutcome(summaryOf(start(peers, options).world.result()), expected, name);
+});
+
+test('no second cluster is bootstrapped beside a restored initial member', () => {
+  const { clusterId } = identityOf();
+  const standingAt = (revision) => standingOf(`origin:${revision}`);
+  for (const [name, peer, expected] of [
+    ['recovered', reportingPeer('2', standingAt(1), 7n), /runs the restored cluster 7/],
+    ['restored with these flags', reportingPeer('2', standingAt(1), clusterId), NEW],
+    ['bootstrapped with a wrong flag', reportingPeer('2', standingAt(0), 7n), NEW],
+    ['Go etcd', reportingPeer('2', undefined, 7n), NEW],
+  ])
+    assertOutcome(summaryOf(start({ 2: peer }).world.result()), expected, name);
 });
 
 test('a discovery URL that already lists the member needs a running peer', () => {

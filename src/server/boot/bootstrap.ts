@@ -28,13 +28,15 @@ import { areAlike } from '../../cluster/url-match.js';
 import type { RegistryDiscovery } from '../../config/discovery-options.js';
 import { awaitInitialMembers } from './initial-members.js';
 import { type BootstrapDone, type BootstrapPorts, joinCluster, LOST_DATA_REMEDY } from './join.js';
-import { askReport } from '../origin/peer-report.js';
+import { askReport, type PeerReport } from '../origin/peer-report.js';
 import { openRegistry } from './registry.js';
 import { selfJoin } from './self-join.js';
 import { openUrlRegistry } from './url-registry.js';
 
 const REGISTERED_REMEDY =
   'this member may have lost its data; check --data-dir, or restore a backup. A new, empty cluster needs a new discovery URL';
+const RESTORED_REMEDY =
+  'if this member has data, check --data-dir. To add it to that cluster, use --join and --join-replace instead of --initial-cluster. For a new, empty cluster, stop that member first';
 
 export function bootstrap(ports: BootstrapPorts, done: BootstrapDone): { cancel(): void } {
   const machine = new Bootstrap(ports, done);
@@ -208,6 +210,9 @@ class Bootstrap {
         const members = typeof report === 'object' ? report.members : [];
         if (members.some((one) => one.id === localId && one.clientUrls.length > 0)) {
           this.end(`member ${hex(localId)} has already been bootstrapped`, LOST_DATA_REMEDY);
+        } else if (typeof report === 'object' && isRestoredApart(report, clusterId)) {
+          const reason = `the initial member at ${url} runs the restored cluster ${hex(report.clusterId)}, and this member would bootstrap a second, empty one`;
+          this.end(reason, RESTORED_REMEDY);
         } else if (open === 0) this.end(founding);
       });
       this.pending.push(question);
@@ -229,4 +234,12 @@ class Bootstrap {
     const told = this.membersOf(cluster, member.initialClusterToken);
     this.pending.push(joinCluster(this.ports, told, (result, remedy) => this.end(result, remedy)));
   }
+}
+
+/**
+ * A recovery gives the cluster new IDs, so it does not know the members of the old flags. Without a
+ * restore, another ID may only mean that this peer has a wrong flag, which must not stop the others.
+ */
+function isRestoredApart({ clusterId, standing }: PeerReport, ownClusterId: bigint): boolean {
+  return clusterId !== ownClusterId && Boolean(standing?.history.origin?.revision);
 }

@@ -62,7 +62,7 @@ const STARTS: readonly Row<Start>[] = [
   [/would split the cluster|removed from the cluster during its repair/, joinAgain],
   [/--auto-repair cannot proceed.*move this directory aside/, afterRefusedRepair],
   [/start this one with --auto-repair/, afterDamage],
-  [/has already been bootstrapped.*--join-replace/, replaceIfQuorum],
+  [/(has already been bootstrapped|runs the restored cluster).*--join-replace/, replaceIfQuorum],
   [/pass --join-replace if its disk is lost/, replaceIfQuorum],
   [/To start on this data directory again, delete (\S+)/, afterVerdict],
   [

@@ -190,6 +190,29 @@ story('an unusable source or target is refused with its cause', async (stage) =>
   await assertRefused(b, stage.site.backupUrl, /there is no backup/);
 });
 
+story('members without data and --join do not form a second cluster', async (stage) => {
+  const [a, b, c] = await lostCluster(stage);
+  const { flags } = b;
+  collect([a], a);
+  await recoverOn(a, 'a');
+  // The second time, the cluster lists the member under another ID than its flags give.
+  for (const host of [b, c, b]) {
+    await host.stop();
+    host.moveAside();
+    host.flags = flags;
+    host.start();
+    const { hint } = await host.refuses(/runs the restored cluster/);
+    assert.match(hint, /--join and --join-replace.*stop that member/);
+    await stage.join(host, a, '--join-replace');
+    assert.equal(await host.get('late'), 'on-two');
+  }
+
+  await stage.stop([a, b, c]);
+  for (const host of [b, c]) host.moveAside();
+  await stage.start([b, c], flags);
+  assert.equal(await b.get('late'), '');
+});
+
 story('doctor does not measure the lag of the new cluster against an old member', async (stage) => {
   const [a, b] = await lostCluster(stage);
   collect([a], a);
