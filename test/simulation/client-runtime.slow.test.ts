@@ -143,6 +143,20 @@ scenario('stm retries wait only for writers of the same key', 1, async (cluster,
   }
 });
 
+scenario('stm retries that no longer write run together', 1, async (cluster, client) => {
+  for (const [key, ifPresent] of Object.entries({ returns: () => {}, throws: assert.fail })) {
+    const startMs = cluster.nowMs;
+    const create = async (stm) => {
+      const found = await stm.get(key);
+      await cluster.sleep(500);
+      return found ? ifPresent() : stm.put(key, 'created');
+    };
+    await Promise.allSettled(Array.from({ length: 20 }, () => client.stm(create)));
+    assert.ok(cluster.nowMs - startMs < 2000, `${key}: ${cluster.nowMs - startMs} ms`);
+    assert.equal((await client.kv.get(key)).version, 1);
+  }
+});
+
 scenario('an stm retry that hangs does not stop the others', 1, async (_cluster, client) => {
   const conflictOnce = (retry) => {
     let runs = 0;

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { CallOrder } from './call-order.js';
 
 test('operations of one subject run in order, past failures and aborted waits', async () => {
@@ -31,4 +32,23 @@ test('operations of one subject run in order, past failures and aborted waits', 
   await Promise.all(later);
   assert.deepEqual(started, ['unrelated', 'second', 'third']);
   assert.deepEqual([order.isBusy('a'), getEventListeners(kept.signal, 'abort')], [false, []]);
+});
+
+test('released operations run together, and do not affect later ones', async () => {
+  const order = new CallOrder();
+  const runs = [];
+  const start = () =>
+    order.run('a', undefined, (release) => new Promise((end) => runs.push({ end, release })));
+  const earlier = [start(), start(), start()];
+  runs[0].release();
+  await setImmediate();
+  assert.deepEqual([runs.length, order.isBusy('a')], [3, false]);
+  start();
+  start();
+  for (const { end, release } of runs.slice(0, 3)) {
+    release();
+    end();
+  }
+  await Promise.all(earlier);
+  assert.deepEqual([runs.length, order.isBusy('a')], [4, true]);
 });

@@ -11,21 +11,28 @@ export class CallOrder {
     return this.queues.has(subject);
   }
 
-  /** `signal` ends only the wait. Once `work` has started, its outcome is reported. */
+  /**
+   * `signal` ends only the wait. Once `work` has started, its outcome is reported. It may call
+   * `release` to start all waiting operations, if they no longer conflict.
+   */
   async run<Result>(
     subject: string,
     signal: AbortSignal | undefined,
-    work: () => Promise<Result>,
+    work: (release: () => void) => Promise<Result>,
   ): Promise<Result> {
     signal?.throwIfAborted();
     const queue = this.queues.get(subject) ?? new Set();
     if (this.isBusy(subject)) await waitIn(queue, signal);
     else this.queues.set(subject, queue);
+    const release = (): void => {
+      if (this.queues.get(subject) === queue) this.queues.delete(subject);
+      for (const start of queue) start();
+    };
     try {
-      return await work();
+      return await work(release);
     } finally {
       const [next] = queue;
-      if (next === undefined) this.queues.delete(subject);
+      if (next === undefined) release();
       else next();
     }
   }

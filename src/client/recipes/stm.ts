@@ -111,6 +111,9 @@ interface GuardedWrite {
   readonly seenAt: number;
 }
 
+/** Called when the application's function has returned. */
+type OnWorked = (run: Run) => void;
+
 export async function runStm<Result>(
   { caller, kv, space }: { readonly caller: Caller; readonly kv: Kv; readonly space: KeySpace },
   work: (stm: Stm) => Result | Promise<Result>,
@@ -121,10 +124,11 @@ export async function runStm<Result>(
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
   let reads: readonly Read[] = [];
   let writes: readonly GuardedWrite[] = [];
-  const runOnce = async (): Promise<StmResult<Result> | undefined> => {
+  const runOnce = async (onWorked?: OnWorked): Promise<StmResult<Result> | undefined> => {
     options.signal?.throwIfAborted();
     const run = new Run(kv, space, options, await fetch(kv, space, reads, options));
     const result = await work(run);
+    onWorked?.(run);
     const committed = await run.commit();
     if ('revision' in committed) return { result, revision: committed.revision };
     reads = committed.conflict;
@@ -147,19 +151,27 @@ export async function runStm<Result>(
   throw new EtcdError({ code: Code.aborted, message, reason: 'conflict' });
 }
 
-/** The retries of one client for one key would mostly conflict with each other. */
+/**
+ * The retries of one client for one key would mostly conflict with each other. Once one of them
+ * leaves the key unchanged, as in get-or-create, the others probably do too, and need not wait.
+ */
 function retryInOrder<Outcome>(
   caller: Caller,
   key: string,
   { signal }: RequestOptions,
-  retry: () => Promise<Outcome>,
+  retry: (onWorked: OnWorked) => Promise<Outcome>,
 ): Promise<Outcome> {
   return new Promise((resolve, reject) => {
-    const run = (): Promise<void> =>
-      bounded(caller, retry().then(resolve, reject), { timeoutMs: RETRY_PATIENCE_MS }).catch(
-        () => undefined,
-      );
-    caller.order.run(`stm ${key}`, signal, run).catch(reject);
+    const attempt = async (release: () => void): Promise<void> => {
+      let isWritten = false;
+      await retry((run) => {
+        isWritten = run.hasWritten(key);
+      }).then(resolve, reject);
+      if (!isWritten) release();
+    };
+    const start = (release: () => void): Promise<void> =>
+      bounded(caller, attempt(release), { timeoutMs: RETRY_PATIENCE_MS }).catch(() => undefined);
+    caller.order.run(`stm ${key}`, signal, start).catch(reject);
   });
 }
 
@@ -252,6 +264,10 @@ class Run implements Stm {
       this.options,
     );
     return committed.succeeded ? { revision: committed.revision } : { conflict: reads };
+  }
+
+  hasWritten(bytes: string): boolean {
+    return this.writes.has(bytes);
   }
 
   async guardedWrites(): Promise<GuardedWrite[]> {
