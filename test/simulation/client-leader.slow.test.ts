@@ -1,6 +1,7 @@
 // `election.runWhileLeader`, and observers that see vacancies.
 
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { scenario, times } from './client-scenario.js';
 
 /** Each run lasts until the test ends it. */
@@ -94,6 +95,21 @@ scenario('it rejects with an error of the work, or a permanent one', 1, async (c
   assert.deepEqual(await client.listLeases(), []);
   await cluster.enableAuth(client);
   await assert.rejects(run(assert.fail), { reason: 'userEmpty' });
+});
+
+scenario('without onRetry, it warns of a repeated error', 1, async (cluster, client) => {
+  const warn = mock.method(process, 'emitWarning', () => {});
+  let runs = 0;
+  const work = (leadership) =>
+    runs++ === 0 ? leadership.resign() : client.kv.put('k', 'v', { lease: 42n });
+  const done = client.election('e').runWhileLeader('value', work);
+  await cluster.until(() => runs === 4);
+  client.close();
+  await done;
+  const messages = warn.mock.calls.map((call) => call.arguments[0]);
+  warn.mock.restore();
+  assert.equal(messages.length, 1);
+  assert.match(messages[0], /runWhileLeader.*requested lease not found/);
 });
 
 scenario('runs of two clients of one process do not overlap', 1, async (cluster, other) => {

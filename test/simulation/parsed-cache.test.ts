@@ -2,10 +2,20 @@
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { scenario } from './client-scenario.js';
 import { del, put } from '../../src/client/client.js';
 
 const parse = (value) => (value >= 0 ? value : assert.fail('negative'));
+
+scenario('a warning names an asynchronous parse function', 1, async (_cluster, client) => {
+  const warn = mock.method(process, 'emitWarning', () => {});
+  await client.kv.put('k', '1');
+  await client.cache('k', { parse: async (value) => value });
+  const messages = warn.mock.calls.map((call) => call.arguments[0]);
+  warn.mock.restore();
+  assert.match(messages.join(), /options.parse must be synchronous/);
+});
 
 scenario(
   'a cache keeps the last valid value, and reports invalid ones',

@@ -107,6 +107,11 @@ export const WITHOUT_SERVER_CODE = {
     onLoad({ filter: /base.crc32c-fold\.ts$/ }, () => ({
       contents: 'export const createFold = () => undefined, REMAINDER_BYTES = 0;',
     }));
+    // web-buffer.mjs has the methods, so their fallbacks never run.
+    onLoad({ filter: /base.buffer-codecs\.ts$/ }, () => ({
+      contents: `export const sliceMethod = (encoding) => Buffer.prototype[encoding + 'Slice'];
+        export const writeMethod = (encoding) => Buffer.prototype[encoding + 'Write'];`,
+    }));
     // esbuild keeps an unused constant unless it is a literal.
     onLoad({ filter: /(base.limits|wire.sasl)\.ts$/ }, async ({ path }) => {
       const lines = Object.entries(await evaluate(`export * from ${JSON.stringify(path)};`))

@@ -186,6 +186,7 @@ function parseValue<Parsed>(
   const parsed = parse(format === 'json' ? JSON.parse(stored as string) : stored, kv.key);
   if (!(parsed instanceof Promise)) return parsed;
   parsed.catch(() => undefined);
+  warnOnce('etcdclient: options.parse must be synchronous');
   return rejectArgument('options.parse', 'synchronous', parsed);
 }
 

@@ -4,6 +4,7 @@
 // stop aborts the work first, and keeps the leadership until the work has ended.
 
 import type { Clock } from '../../host/host.js';
+import { warnOnce } from '../../host/warnings.js';
 import { newRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { asCount, asFunction, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { Caller } from '../calls/calls.js';
@@ -73,14 +74,14 @@ export class LeaderLoop {
   }
 
   async run(): Promise<void> {
-    const { signal, onRetry } = this.options;
+    const { signal, onRetry = warnOfRetry } = this.options;
     while (!signal?.aborted) {
       try {
         await this.serveTerm();
       } catch (error) {
         if ((signal?.aborted && error === signal.reason) || isClientClosed(error)) return;
         if (!this.mayRetry(error)) throw error;
-        onRetry?.(error);
+        onRetry(error);
       } finally {
         await this.endSession().catch(() => undefined);
       }
@@ -151,6 +152,12 @@ export class LeaderLoop {
       return true;
     return error instanceof EtcdError && isTransient(this.caller.connection, error);
   }
+}
+
+/** A mistake such as a wrong endpoint would otherwise look like a standby that waits. */
+function warnOfRetry({ reason, message, hint }: EtcdError): void {
+  if (reason === 'released') return;
+  warnOnce(`etcdclient: runWhileLeader campaigns again after an error: ${hint ?? message}`);
 }
 
 /** A closed cache has the same reason. */

@@ -42,14 +42,22 @@ export async function fetchAccount(
     return checkResult(given);
   } catch (cause) {
     closed.throwIfAborted();
-    const message = `etcdclient: the function in options.account failed: ${(cause as Error)?.message ?? cause}`;
-    // Watches and sessions retry, so the application may see no error.
-    warnOnce(message);
-    throw new EtcdError({ code: Code.unauthenticated, reason: 'accountFailed', message }, cause);
+    throw accountFailure(cause);
   } finally {
     timer.cancel();
     unsubscribe();
   }
+}
+
+/**
+ * The temporary error of a function that has failed. That includes a rejected login after a
+ * successful one, because a new password can reach the server before it reaches the application.
+ */
+export function accountFailure(cause: unknown): EtcdError {
+  const message = `etcdclient: the function in options.account failed: ${(cause as Error)?.message ?? cause}`;
+  // Watches and sessions retry, so the application may see no error.
+  warnOnce(message);
+  return new EtcdError({ code: Code.unauthenticated, reason: 'accountFailed', message }, cause);
 }
 
 function checkResult(given: unknown): Account {

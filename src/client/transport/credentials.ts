@@ -19,7 +19,7 @@ import type { Balance, ChannelDone } from './balance.js';
 import type { Tried, UnaryDone } from '../calls/call-port.js';
 import { isFromLearner } from '../calls/transient.js';
 import { type SaslAccount, SaslLogin } from './sasl-login.js';
-import { type Account, type AccountProvider, fetchAccount } from './account.js';
+import { type Account, type AccountProvider, accountFailure, fetchAccount } from './account.js';
 import { EtcdError } from '../calls/etcd-error.js';
 import { CLOSED } from '../calls/statuses.js';
 
@@ -45,6 +45,7 @@ export class Credentials {
   /** The provider has been called again for the login in progress. */
   private isSecondLogin = false;
   private isLoggingIn = false;
+  private hasLoggedIn = false;
   /** A call waits for a token first. */
   isMissing = true;
   /** One object as long as it says the same. */
@@ -194,8 +195,13 @@ export class Credentials {
       this.logIn(channel, true);
       return;
     }
+    if (isRejected && this.provider !== undefined && this.hasLoggedIn) {
+      this.endLogin(undefined, accountFailure(new EtcdError(status)));
+      return;
+    }
     const hasNone = status.message === Errors.authNotEnabled.message;
     const isDone = status.code === Code.ok || hasNone;
+    this.hasLoggedIn ||= isDone;
     if (hasNone) this.setToken('');
     else if (isDone) this.setToken(decodeAuthenticateResponse(message).token);
     if (isDone) this.endLogin(channel, status);

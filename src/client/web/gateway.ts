@@ -8,7 +8,12 @@ import { Code, type StatusCode } from '../../base/errors.js';
 import { CLIENT_PROBE_TIMEOUT_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import { webHost } from '../../host/web-host.js';
-import { type Account, type AccountProvider, fetchAccount } from '../transport/account.js';
+import {
+  type Account,
+  type AccountProvider,
+  accountFailure,
+  fetchAccount,
+} from '../transport/account.js';
 import { EtcdError, hasReason } from '../calls/etcd-error.js';
 import { CLOSED, TIMED_OUT, UNHEALTHY } from '../calls/statuses.js';
 import { backoffMs } from '../calls/transient.js';
@@ -32,6 +37,8 @@ export class Gateway {
   lastError: unknown;
   private account: Account | AccountProvider | undefined;
   private loggingIn: Promise<void> | undefined;
+  /** The function that has given valid credentials before. */
+  private provenAccount: AccountProvider | undefined;
   private url: string | undefined;
   private choosing: Promise<void> | undefined;
   private timer: TimerHandle | undefined;
@@ -176,6 +183,10 @@ export class Gateway {
         return this.tokenOf(account, login.signal);
       });
       if (account === this.account) this.token = token;
+      if (typeof account === 'function') this.provenAccount = account;
+    } catch (error) {
+      const isOutdated = account === this.provenAccount && hasReason(error, 'authFailed');
+      throw isOutdated ? accountFailure(error) : error;
     } finally {
       login.abort();
       this.loggingIn = undefined;

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { eventually } from '../../harness/eventually.js';
 import { freePort } from '../../harness/free-port.js';
 import { IdentityProvider } from '../../harness/identity-provider.js';
 import { grpc, startEtcd, times, web } from './built-library.js';
@@ -27,6 +28,30 @@ for (const [name, library] of Object.entries({ grpc, web })) {
     await admin.users.changePassword('root', 'second');
     await times(20, () => client.kv.put('k', 'v'));
     assert.equal((await client.kv.get('k')).version, 40);
+  });
+
+  test(`${name}: a new password that arrives late is a temporary failure`, async (t) => {
+    const connect = await startSecured(t);
+    let password = 'first';
+    let logins = 0;
+    using client = connect(library, () => {
+      logins++;
+      return { user: 'root', password };
+    });
+    const { revision } = await client.kv.put('k', 'v');
+    using admin = connect(grpc, { user: 'root', password });
+    await admin.users.changePassword('root', 'second');
+    await assert.rejects(client.kv.get('k'), (error) => {
+      assert.deepEqual([error.reason, error.cause?.reason], ['accountFailed', 'authFailed']);
+      return true;
+    });
+    // Node.js 20 has no WebSocket for the web client's watches.
+    if (library === web && globalThis.WebSocket === undefined) return;
+    logins = 0;
+    const next = client.watch('k', { fromRevision: revision })[Symbol.asyncIterator]().next();
+    await eventually(() => assert.ok(logins > 6));
+    password = 'second';
+    assert.equal((await next).value.events.length, 1);
   });
 
   test(`${name}: a function that fails is called again by the next call`, async (t) => {
