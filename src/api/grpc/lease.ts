@@ -1,26 +1,22 @@
 // etcdserverpb.Lease: LeaseGrant, LeaseRevoke, LeaseKeepAlive, LeaseTimeToLive, LeaseLeases.
 //
 // Grants and revocations go through raft like any write. Renewals do not: they are answered by the
-// primary lessor, in the order in which they came, one at a time for each stream. The header of a
-// renewal is made before it: a lease that is revoked at revision 3 must not be seen alive at 4.
+// primary lessor; see keep-alive.ts.
 // Source: etcd server/etcdserver/api/v3rpc/lease.go.
 
 import { fail } from '../../base/assert.js';
 import { type Identity, NOBODY } from '../../auth/identity.js';
-import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
-import { LEASE_RENEWALS_PER_TURN } from '../../base/limits.js';
+import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import type { LeaseId } from '../../base/units.js';
 import { SlicedSort } from '../../mvcc/sliced-sort.js';
 import { type Pending, runAsJob, tryNow } from '../../mvcc/work.js';
-import type { CallEvents, ServerCall } from '../../rpc/server-call.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import { keysRefusal, leaseRefusal } from '../../server/state/access.js';
 import { LEASE_COST_BYTES } from '../../server/state/quota.js';
 import type { LeaseView } from '../../server/leases/lease-of-leader.js';
 import {
-  decodeLeaseKeepAliveRequest,
   encodeLeaseGrantRequest,
   encodeLeaseGrantResponse,
-  encodeLeaseKeepAliveResponse,
   encodeLeaseLeasesResponse,
   encodeLeaseTimeToLiveResponse,
   type LeaseGrantRequest,
@@ -28,7 +24,6 @@ import {
   type LeaseTimeToLiveRequest,
   type LeaseTimeToLiveResponse,
   newLeaseGrantResponse,
-  newLeaseKeepAliveResponse,
   newLeaseLeasesResponse,
   newLeaseStatus,
   newLeaseTimeToLiveResponse,
@@ -40,7 +35,7 @@ import type { Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
 import { LongList, PART_ITEMS } from './long-list.js';
 import { writeTraced } from './traced-work.js';
-import { type SharingStream, TurnShare } from './turn-share.js';
+import { KeepAliveStreams } from './keep-alive.js';
 import type { LeaseServer } from '../server-views.js';
 import { encodeLeaseKeys } from '../lease-keys.js';
 
@@ -49,7 +44,7 @@ const SHORT_BYTES = 100;
 const STATUS_BYTES_MAX = 13;
 
 export function leaseHandlers(server: LeaseServer): Handlers<'Lease'> {
-  const turns = new TurnShare(server.host.timers, LEASE_RENEWALS_PER_TURN);
+  const keepAlives = new KeepAliveStreams(server);
   return {
     'Lease.LeaseGrant': (call, request, bytes) => grant(server, call, request, bytes),
     'Lease.LeaseRevoke': (call, request, bytes) => revoke(server, call, request, bytes),
@@ -60,7 +55,11 @@ export function leaseHandlers(server: LeaseServer): Handlers<'Lease'> {
       const broken = (): void => {
         streamFailures.of('lease-keepalive', 'receive').value += 1;
       };
-      call.receive(guardStream(call, new KeepAlive(server, call, turns), broken));
+      const stream = keepAlives.open(call, (id) => {
+        const holder = holderOf(server, call, id);
+        return isEtcdError(holder) ? holder : undefined;
+      });
+      call.receive(guardStream(call, stream, broken));
     },
   };
 }
@@ -255,79 +254,4 @@ function answerList<Item>(
   const finish = (): void => answer(call, [...response.head, ...list.chunks]);
   if (tryNow(list)) finish();
   else endWithCall(call, runAsJob(server.host.jobs, 'normal', list, finish));
-}
-
-/** One stream of renewals. */
-class KeepAlive implements CallEvents, SharingStream {
-  heardTurn = 0;
-  private readonly server: LeaseServer;
-  private readonly call: ServerCall;
-  private readonly turns: TurnShare;
-  /** The renewal that has no answer yet. */
-  private question: { cancel(): void } | undefined;
-  private isAsking = false;
-  /** The client reads too slowly. */
-  private isFull = false;
-  /** Enough was renewed in this turn of the loop. */
-  private isWaiting = false;
-  private isPaused = false;
-
-  constructor(server: LeaseServer, call: ServerCall, turns: TurnShare) {
-    this.server = server;
-    this.call = call;
-    this.turns = turns;
-    call.onCancel(() => this.question?.cancel());
-    call.onDrain(() => {
-      this.isFull = false;
-      this.goOn();
-    });
-  }
-
-  /** HOT: bench/suites/watch. Nearly always answered at once. */
-  onMessage(message: Uint8Array): void {
-    const { id } = decodeLeaseKeepAliveRequest(message);
-    const holder = holderOf(this.server, this.call, id);
-    if (isEtcdError(holder)) {
-      this.call.fail(holder);
-      return;
-    }
-    const header = currentHeader(this.server);
-    this.isAsking = true;
-    const renewal = this.call.trace?.begin('lease_renew', { id });
-    const asked = { id, isRenewal: true, isFromPeer: false };
-    this.question = this.server.leases.ask(asked, (lease) => {
-      this.isAsking = false;
-      renewal?.end();
-      if (isEtcdError(lease)) {
-        this.call.fail(lease);
-        return;
-      }
-      const response = newLeaseKeepAliveResponse({ id, ttl: lease?.ttlSeconds ?? 0 });
-      const body = encodeLeaseKeepAliveResponse(response);
-      this.isFull = !this.call.sendChunks(withHeader(header, body));
-      this.goOn();
-    });
-    this.isWaiting = !this.turns.mayHear(this);
-    if (this.isAsking || this.isFull || this.isWaiting) this.pause();
-  }
-
-  hearOn(): void {
-    this.isWaiting = false;
-    this.goOn();
-  }
-
-  onHalfClose(): void {
-    this.call.finish(Code.ok, '');
-  }
-
-  private pause(): void {
-    this.isPaused = true;
-    this.call.pause();
-  }
-
-  private goOn(): void {
-    if (!this.isPaused || this.isAsking || this.isFull || this.isWaiting) return;
-    this.isPaused = false;
-    this.call.resume();
-  }
 }

@@ -156,18 +156,21 @@ function timeToLive(scope: Scope, bytes: Uint8Array): void {
   });
 }
 
-/** The ordinary handler renews one lease at a time, so a response belongs to the latest request. */
+/** The ordinary handler responds in the order of the requests. */
 function keepAlive(scope: Scope, bytes: Uint8Array): void {
-  let id = 0n;
+  const pendingIds: LeaseId[] = [];
   scope.forward(bytes, {
     request: (message, deliver) => {
-      id = pb.decodeLeaseKeepAliveRequest(message).id;
+      const { id } = pb.decodeLeaseKeepAliveRequest(message);
+      pendingIds.push(id);
       resolve(scope, id, (stored) =>
         deliver(isEtcdError(stored) ? stored : pb.encodeLeaseKeepAliveRequest({ id: stored })),
       );
     },
-    response: (message) =>
-      pb.encodeLeaseKeepAliveResponse({ ...pb.decodeLeaseKeepAliveResponse(message), id }),
+    response: (message) => {
+      const id = pendingIds.shift() ?? fail('each response must have a request');
+      return pb.encodeLeaseKeepAliveResponse({ ...pb.decodeLeaseKeepAliveResponse(message), id });
+    },
   });
 }
 

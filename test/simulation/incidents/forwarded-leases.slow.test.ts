@@ -64,6 +64,26 @@ for (const [roundTripMs, hasBatches, dialsMax] of [
     }));
 }
 
+for (const hasBatches of [true, false]) {
+  test(`one stream renews 300 leases at a round trip of 50 ms, batches: ${hasBatches}`, (t) =>
+    throughFollower(async (cluster, { rpc }) => {
+      if (!hasBatches) ignoreBatches(t);
+      for (const member of cluster.members) shapeLinks(cluster, member, { delayUs: 25_000 });
+      const leases = await times(300, () => rpc.lease.leaseGrant({ ttl: 10 }));
+      const stream = rpc.lease.leaseKeepAlive();
+      for (let round = 0; round < 4; round++) {
+        await cluster.sleep(3333);
+        for (const { id } of leases) stream.send({ id });
+        for (const { id } of leases) {
+          const { value } = await stream.next();
+          assert.deepEqual([value.id, value.ttl], [id, 10]);
+          // The simulator runs only a limited number of microtasks for each event.
+          await cluster.sleep(0.1);
+        }
+      }
+    }));
+}
+
 for (const [hasBatches, waitMsMax] of [
   [true, 100],
   [false, 2500],
