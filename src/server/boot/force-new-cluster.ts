@@ -54,6 +54,12 @@ export function forceNewCluster(
   const { hardState, entries, nodeId, lastIndex } = replay;
   const first = entries[0]?.index ?? lastIndex + 1;
   if (first > consistentIndex + 1 || lastIndex < consistentIndex) {
+    if (lastIndex < consistentIndex) {
+      log.error('adjusted commit index is ahead of the last WAL entry', {
+        'adjusted-commit-index': consistentIndex,
+        'last-wal-entry-index': lastIndex,
+      });
+    }
     return (
       `--force-new-cluster requires log entries from index ${consistentIndex + 1}; the WAL ` +
       `contains ${first} to ${lastIndex}. To keep the database alone, pass member/snap/db to ` +

@@ -25,6 +25,7 @@ const CHOSEN = [
   'TestEtcdPeerMultiCNAuth',
   'TestEtcdTLSVersion',
   'TestEtcdUnixPeers',
+  'TestForceNewCluster_BackendConsistentIndexAheadOfWAL',
   'TestGrpcProxyTLSVersions',
   'TestGrpcproxyAndCommonName',
   'TestGrpcproxyAndListenCipherSuite',
