@@ -1,4 +1,4 @@
-// What to do about wrong flags, or an error of the discovery service. The errors themselves are Go etcd's, byte for byte.
+// What to do about wrong flags, a full disk or an error of the discovery service. Most of the errors are Go etcd's, byte for byte.
 
 import { retentionAdvice } from '../../config/value-advice.js';
 
@@ -18,6 +18,10 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   [
     /discovery: cluster is full/,
     'to add a member to that cluster, use --join instead of the discovery flags; a new cluster needs a new token or URL',
+  ],
+  [
+    /\bENOSPC\b/,
+    'no space left on device: free some outside the data directory, and start the member again; see "The disk is full" in docs/operating/DISASTER_RECOVERY.md',
   ],
 ];
 

@@ -116,6 +116,14 @@ describe('the life of certificates', { concurrency: true, timeout: 120_000 }, ()
     await joiner.untilLogged(both, 30_000);
   });
 
+  test("doctor cites the procedure for a member's expired certificate", async (t) => {
+    const pki = new Pki(t, 'm1=127.0.0.1 --days 1', clockShift(-10));
+    const line = `--certs-dir=${pki.path('clients/root')} doctor`;
+    const doctor = new EtcdctlProcess(await serve(t, pki), line);
+    await doctor.fails(/found \d+ problems/);
+    assert.match(doctor.stdout, /peer certificate.*"A certificate has expired" in docs/);
+  });
+
   test("doctor reports the peer CA's expiry, and the certificate of another host", async (t) => {
     const pki = new Pki(t, 'm1=127.0.0.1 --ca-days 1', clockShift(-0.8));
     const member = newMember(t, { name: 'm1' });

@@ -11,7 +11,11 @@ import {
 } from '../../../client/admin/doctor/facts.js';
 import type { SecurityFacts } from '../../../client/admin/doctor/security-checks.js';
 import { needsUsage } from '../../../client/admin/doctor/space-checks.js';
-import { HISTORIES_SECTION, shellWord } from '../../../client/admin/doctor/wording.js';
+import {
+  HISTORIES_SECTION,
+  RECOVERY_PAGE,
+  shellWord,
+} from '../../../client/admin/doctor/wording.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import type { Client } from '../../../client/client.js';
 import { type Member, newMember } from '../../../wire/gen/etcdserverpb.js';
@@ -261,7 +265,9 @@ function aboutEndpoint(
       check: 'endpoints',
       severity,
       message: `${endpoint} ${text}.`,
-      fix: 'Check that the member runs, and check --endpoints, --user and the TLS flags:',
+      fix: text.includes('certificate has expired')
+        ? `Its peer certificate may have expired too. Follow "A certificate has expired" in ${RECOVERY_PAGE}, and then check the endpoint:`
+        : 'Check that the member runs, and check --endpoints, --user and the TLS flags:',
       commands: [`etcdctl member list --endpoints ${shellWord(endpoint)}`],
     },
   ];

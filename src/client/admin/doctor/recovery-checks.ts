@@ -201,7 +201,10 @@ export function recoverSteps(members: readonly MemberFacts[], sources: string, h
       text: `Move the old data aside, and write a new cluster.${hint}`,
       commands: [moveAsideCommand(first), onHostOf(first, `etcdutl recover ${sources} ${target}`)],
     },
-    { text: 'If that succeeded, start the member.', commands: [onHostOf(first, 'etcd FLAGS')] },
+    {
+      text: 'If that succeeded, give DATA_DIR to the user that runs etcd, and start the member. Replacements for the lost members can then use --join.',
+      commands: [onHostOf(first, 'etcd FLAGS')],
+    },
     {
       text: `Add the other survivors again, without their data; ${JOIN_CREDENTIALS}.`,
       commands: rejoinCommands(others, [named], urlsOf([first])),

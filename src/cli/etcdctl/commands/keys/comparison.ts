@@ -42,7 +42,7 @@ const MORE_CONDITIONS = /[&|=<>"]|\b(and|or)\b/i;
 const TRAILING_AND = /(&&|\band)\s*$/i;
 /** Text that touches the closing quote, and leads to another quote. */
 const REST_OF_VALUE = /^[^\s&|,;]*"/;
-const ESCAPE_QUOTES = 'write a quote inside the value as \\"';
+const ESCAPE_QUOTES = 'remove the extra quote, or write a quote inside the value as \\"';
 const CONJUNCTION = /&&|\|\||\s(and|or)\s/i;
 const ONE_PER_LINE = 'write one comparison per line; the transaction succeeds if all of them hold';
 
