@@ -18,6 +18,8 @@ const SEARCHES = {
   'disk full': `${RECOVERY_PAGE}#the-disk-is-full`,
   'no space left on device': `${RECOVERY_PAGE}#the-disk-is-full`,
   'certificate expired': `${RECOVERY_PAGE}#a-certificate-has-expired`,
+  'no leader': 'docs/operating/TROUBLESHOOTING.md#no-leader',
+  'forgot root password': 'docs/operating/AUTH.md#reset-a-lost-root-password',
   'quorum loss': `${RECOVERY_PAGE}#recover-from-quorum-loss`,
   'database space exceeded': 'docs/operating/TROUBLESHOOTING.md#request-errors',
   'replace member': `${RECOVERY_PAGE}#replace-a-member`,
