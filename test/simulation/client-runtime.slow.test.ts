@@ -152,7 +152,7 @@ scenario('stm retries that no longer write run together', 1, async (cluster, cli
       return found ? ifPresent() : stm.put(key, 'created');
     };
     await Promise.allSettled(Array.from({ length: 20 }, () => client.stm(create)));
-    assert.ok(cluster.nowMs - startMs < 2000, `${key}: ${cluster.nowMs - startMs} ms`);
+    assert.ok(cluster.nowMs - startMs < 2500, `${key}: ${cluster.nowMs - startMs} ms`);
     assert.equal((await client.kv.get(key)).version, 1);
   }
 });

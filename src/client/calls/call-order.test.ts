@@ -34,21 +34,17 @@ test('operations of one subject run in order, past failures and aborted waits', 
   assert.deepEqual([order.isBusy('a'), getEventListeners(kept.signal, 'abort')], [false, []]);
 });
 
-test('released operations run together, and do not affect later ones', async () => {
+test('a released operation runs beside the current one, and starts no other', async () => {
   const order = new CallOrder();
   const runs = [];
-  const start = () =>
+  for (let i = 0; i < 4; i++)
     order.run('a', undefined, (release) => new Promise((end) => runs.push({ end, release })));
-  const earlier = [start(), start(), start()];
-  runs[0].release();
-  await setImmediate();
-  assert.deepEqual([runs.length, order.isBusy('a')], [3, false]);
-  start();
-  start();
-  for (const { end, release } of runs.slice(0, 3)) {
-    release();
-    end();
-  }
-  await Promise.all(earlier);
-  assert.deepEqual([runs.length, order.isBusy('a')], [4, true]);
+  const startedAfter = async (action) => {
+    action();
+    await setImmediate();
+    return runs.length;
+  };
+  assert.equal(await startedAfter(runs[0].release), 2);
+  assert.equal(await startedAfter(runs[1].end), 2);
+  assert.equal(await startedAfter(runs[0].end), 3);
 });

@@ -3,9 +3,12 @@
 
 import { onAbort } from './signals.js';
 
+/** `isExtra`: it runs beside the others, so its end starts no further one. */
+type Start = (isExtra: boolean) => void;
+
 export class CallOrder {
   /** For each subject with a running operation, those that wait for it. */
-  private readonly queues = new Map<string, Set<() => void>>();
+  private readonly queues = new Map<string, Set<Start>>();
 
   isBusy(subject: string): boolean {
     return this.queues.has(subject);
@@ -13,7 +16,7 @@ export class CallOrder {
 
   /**
    * `signal` ends only the wait. Once `work` has started, its outcome is reported. It may call
-   * `release` to start all waiting operations, if they no longer conflict.
+   * `release` to start the first waiting operation at once, if that is unlikely to conflict.
    */
   async run<Result>(
     subject: string,
@@ -22,30 +25,30 @@ export class CallOrder {
   ): Promise<Result> {
     signal?.throwIfAborted();
     const queue = this.queues.get(subject) ?? new Set();
-    if (this.isBusy(subject)) await waitIn(queue, signal);
+    let isExtra = false;
+    if (this.isBusy(subject)) isExtra = await waitIn(queue, signal);
     else this.queues.set(subject, queue);
-    const release = (): void => {
-      if (this.queues.get(subject) === queue) this.queues.delete(subject);
-      for (const start of queue) start();
-    };
     try {
-      return await work(release);
+      return await work(() => startFirst(queue, true));
     } finally {
-      const [next] = queue;
-      if (next === undefined) release();
-      else next();
+      if (!isExtra && !startFirst(queue, false)) this.queues.delete(subject);
     }
   }
 }
 
-function waitIn(queue: Set<() => void>, signal: AbortSignal | undefined): Promise<void> {
+function startFirst([start]: Set<Start>, isExtra: boolean): boolean {
+  start?.(isExtra);
+  return start !== undefined;
+}
+
+function waitIn(queue: Set<Start>, signal: AbortSignal | undefined): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const leave = (settle: () => void): void => {
       queue.delete(start);
       unsubscribe?.();
       settle();
     };
-    const start = (): void => leave(resolve);
+    const start: Start = (isExtra) => leave(() => resolve(isExtra));
     const unsubscribe = signal && onAbort(signal, () => leave(() => reject(signal.reason)));
     queue.add(start);
   });

@@ -57,6 +57,8 @@ const ISOLATIONS = {
 
 /** A retry delays the next one at most this long, because its function may hang or wait for that one. */
 const RETRY_PATIENCE_MS = 1000;
+/** By each retry that does not write. If they conflict after all, the cost stays linear. */
+const RETRIES_RELEASED = 4;
 
 const STM_CHECKS = {
   isolation: oneOf(Object.keys(ISOLATIONS)),
@@ -153,7 +155,7 @@ export async function runStm<Result>(
 
 /**
  * The retries of one client for one key would mostly conflict with each other. Once one of them
- * leaves the key unchanged, as in get-or-create, the others probably do too, and need not wait.
+ * leaves the key unchanged, as in get-or-create, the next ones probably do too, and need not wait.
  */
 function retryInOrder<Outcome>(
   caller: Caller,
@@ -167,7 +169,8 @@ function retryInOrder<Outcome>(
       await retry((run) => {
         isWritten = run.hasWritten(key);
       }).then(resolve, reject);
-      if (!isWritten) release();
+      if (isWritten) return;
+      for (let i = 0; i < RETRIES_RELEASED; i++) release();
     };
     const start = (release: () => void): Promise<void> =>
       bounded(caller, attempt(release), { timeoutMs: RETRY_PATIENCE_MS }).catch(() => undefined);
