@@ -77,19 +77,20 @@ test('responses and the end of the stream keep the order of the requests', () =>
   assert.deepEqual([output, member.streams.pendingCount], [['1:10', '2:0', '3:30', 'end'], 0]);
 });
 
-test('a result that has waited for an earlier one is renewed again', () => {
+test('a TTL excludes the wait for earlier renewals, and is renewed if nothing remains', () => {
   for (const leads of [false, true]) {
     const member = startMember();
-    const { output } = open(member, 1, 2, 3, 4, DENIED_ID);
+    const { output } = open(member, 1, 2, 3, 4, 5, DENIED_ID);
     member.decide(2, 20);
-    member.decide(3, 30);
-    member.nowUs = 1;
-    member.decide(4, 40);
-    Object.assign(member, { nowUs: 250_001, leads });
+    member.decide(3, 1);
+    member.decide(4, undefined);
+    member.nowUs = 2_100_000;
+    member.decide(5, 50);
+    Object.assign(member, { nowUs: 2_500_000, leads });
     member.decide(1, 10);
-    assert.deepEqual(member.ids(), leads ? [] : [2, 3]);
-    for (const id of member.ids()) member.decide(id, 5);
-    assert.deepEqual(output, ['1:10', '2:5', '3:5', '4:40', Errors.permissionDenied]);
+    assert.deepEqual(member.ids(), leads ? [] : [3]);
+    if (!leads) member.decide(3, 5);
+    assert.deepEqual(output, ['1:10', '2:17', '3:5', '4:0', '5:50', Errors.permissionDenied]);
   }
 });
 

@@ -19,8 +19,6 @@ import { type SharingStream, TurnShare } from './turn-share.js';
 const STREAM_RENEWALS_MAX = 256;
 /** Beyond this number, each stream has one renewal at a time. */
 const MEMBER_RENEWALS_MAX = 8192;
-/** clientv3 counts the TTL from the response, so a result that has waited longer is renewed again. */
-const RESULT_AGE_US_MAX = 250_000;
 
 type Authorize = (id: LeaseId) => EtcdError | undefined;
 
@@ -104,6 +102,7 @@ class KeepAlive implements CallEvents, SharingStream {
     const { leases, host } = this.streams.server;
     const { id } = renewal;
     const span = this.call.trace?.begin('lease_renew', { id });
+    renewal.result = undefined;
     renewal.request = leases.ask({ id, isRenewal: true, isFromPeer: false }, (lease) => {
       span?.end();
       renewal.result = isEtcdError(lease) ? lease : (lease?.ttlSeconds ?? 0);
@@ -117,29 +116,25 @@ class KeepAlive implements CallEvents, SharingStream {
   private respond(nowUs: number): void {
     const { pending, call } = this;
     while (pending.length > 0) {
-      const { id, header, result } = pending[0];
+      const { id, header, result, resultUs } = pending[0];
       if (result === undefined) return;
       if (isEtcdError(result)) {
         this.dropPending();
         call.fail(result);
         return;
       }
-      if (isOutdated(pending[0], nowUs)) {
-        this.repeat(pending.filter((renewal) => isOutdated(renewal, nowUs)));
+      // clientv3 counts the TTL from the response, so the wait for earlier renewals is deducted.
+      const ttl = Math.max(0, result - Math.round((nowUs - resultUs) / 1e6));
+      if (ttl === 0 && result > 0) {
+        this.renew(pending[0]);
         return;
       }
       pending.shift();
       this.streams.pendingCount--;
-      const body = encodeLeaseKeepAliveResponse(newLeaseKeepAliveResponse({ id, ttl: result }));
+      const body = encodeLeaseKeepAliveResponse(newLeaseKeepAliveResponse({ id, ttl }));
       this.isFull = !call.sendChunks(withHeader(header, body));
     }
     if (this.hasInputEnded) call.finish(Code.ok, '');
-  }
-
-  /** A leader responds before `renew` returns, so all results are cleared first. */
-  private repeat(renewals: readonly Renewal[]): void {
-    for (const renewal of renewals) renewal.result = undefined;
-    for (const renewal of renewals) this.renew(renewal);
   }
 
   private dropPending(): void {
@@ -156,8 +151,4 @@ class KeepAlive implements CallEvents, SharingStream {
     if (mustPause) this.call.pause();
     else this.call.resume();
   }
-}
-
-function isOutdated({ result, resultUs }: Renewal, nowUs: number): boolean {
-  return typeof result === 'number' && nowUs - resultUs > RESULT_AGE_US_MAX;
 }
