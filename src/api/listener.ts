@@ -43,8 +43,8 @@ import type { ListenAddress, ListenOptions } from '../config/listen-options.js';
 import type { ApiServer } from './server-views.js';
 import { observeCalls, registerMethods, type Services } from './services.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
-import type { AuditSink } from './grpc/audit-buffer.js';
-import { AuditLog } from './grpc/audit-log.js';
+import type { AuditSink } from './grpc/audit/audit-buffer.js';
+import { AuditLog } from './grpc/audit/audit-log.js';
 import { userOf } from './grpc/callers.js';
 import { TrafficMeter } from './traffic/meter.js';
 

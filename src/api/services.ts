@@ -5,7 +5,7 @@
 import type { EtcdError } from '../base/errors.js';
 import type { StartSpan } from '../rpc/call-trace.js';
 import type { GrpcMethods, GrpcObserver } from '../rpc/server-call.js';
-import type { AuditLog } from './grpc/audit-log.js';
+import type { AuditLog } from './grpc/audit/audit-log.js';
 import { AuditedCalls } from './grpc/audited-calls.js';
 import { authHandlers } from './grpc/auth.js';
 import { guardMethods } from './grpc/callers.js';

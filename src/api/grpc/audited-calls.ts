@@ -31,8 +31,8 @@ import {
 import { ProtobufError } from '../../wire/protobuf.js';
 import { type MethodRecord, recordOf } from '../methods/records.js';
 import type { MemberView } from '../server-views.js';
-import { revisionOf } from './audit-fields.js';
-import { type AuditEntry, type AuditLog, isRejection } from './audit-log.js';
+import { revisionOf } from './audit/audit-fields.js';
+import { type AuditEntry, type AuditLog, isRejection } from './audit/audit-log.js';
 import { identityOf } from './callers.js';
 
 interface AuditPorts {

@@ -5,7 +5,7 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
-import { type AuditLog, isRejection } from './audit-log.js';
+import { type AuditLog, isRejection } from './audit/audit-log.js';
 import { type Caller, identify, identityOf } from './callers.js';
 import type { MemberView } from '../server-views.js';
 

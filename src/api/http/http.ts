@@ -19,7 +19,7 @@ import { MeteredSocket } from '../console/metered-socket.js';
 import { MetricHistory } from '../console/metric-history.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
 import { TrafficRoute } from '../console/traffic-route.js';
-import type { AuditLog } from '../grpc/audit-log.js';
+import type { AuditLog } from '../grpc/audit/audit-log.js';
 import { addV2 } from '../v2/v2-routes.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';

@@ -7,7 +7,7 @@ import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js'
 import { hex, type MemberId } from '../../base/units.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
-import type { AuditLog } from '../grpc/audit-log.js';
+import type { AuditLog } from '../grpc/audit/audit-log.js';
 import { NO_SNIFF, plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
 import type { ClusterServer, MemberView } from '../server-views.js';
 import { UserRequest } from '../grpc/user-request.js';

@@ -13,7 +13,7 @@ import type { GrpcStatus } from '../../wire/grpc.js';
 import type { Codecs } from '../../wire/method.js';
 import type { BodyHolder } from '../gateway/body-budget.js';
 import type { GatewayCallPorts } from '../gateway/call.js';
-import { textField } from '../grpc/audit-fields.js';
+import { textField } from '../grpc/audit/audit-fields.js';
 import { auditRequest, callerOf, type UserPorts } from '../grpc/user-request.js';
 import { type CallerPorts, V2Caller } from './v2-caller.js';
 import { V2Error } from './v2-errors.js';

@@ -22,7 +22,7 @@ import { kvMethods, leaseMethods } from '../../wire/gen/methods.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { Code } from '../../base/errors.js';
 import { decodeNode, encodeNode, type Stored, type V2Node } from '../../wire/v2-node.js';
-import { isRejection } from '../grpc/audit-log.js';
+import { isRejection } from '../grpc/audit/audit-log.js';
 import { translateLease } from '../tenants/leases.js';
 import type { V2Call } from './v2-call.js';
 import type { Outcome } from './v2-caller.js';

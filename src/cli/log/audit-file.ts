@@ -1,7 +1,7 @@
 // The file behind --audit-log. Lines are written in batches, to avoid a system call per request.
 
 import { lstatSync } from 'node:fs';
-import { AuditBuffer, type AuditSink } from '../../api/grpc/audit-buffer.js';
+import { AuditBuffer, type AuditSink } from '../../api/grpc/audit/audit-buffer.js';
 import type { OptionReader } from '../../config/option-reader.js';
 import { LogFile } from './log-file.js';
 import { LogRotation } from './log-rotation.js';

@@ -3,17 +3,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { fromUtf8, latin1 } from '../../base/bytes.js';
+import { fromUtf8, latin1 } from '../../../base/bytes.js';
 import {
   encodePutRequest,
   newPutRequest,
   PutRequestDescription,
-} from '../../wire/gen/etcdserverpb.js';
-import { recordOf } from '../methods/records.js';
+} from '../../../wire/gen/etcdserverpb.js';
+import { recordOf } from '../../methods/records.js';
 import { AuditBuffer } from './audit-buffer.js';
 import { addPutFields } from './audit-fields.js';
 import { RequestFields } from './audit-request.js';
-import { SEED } from '../../../test/harness/run-settings.js';
+import { SEED } from '../../../../test/harness/run-settings.js';
 
 test('puts and revisions are written as their JSON text', () => {
   const unit = fc.constantFrom('a', '\0', '\xff');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VirtualTime } from '../../../test/doubles/virtual-time.js';
+import { VirtualTime } from '../../../../test/doubles/virtual-time.js';
 import { RejectionLimit } from './audit-rejections.js';
 
 test('an hour of flood from ever new callers is counted in 2 MiB, and lines resume after it', () => {

@@ -1,10 +1,10 @@
 // What the audit log records of a request. Only the fields that the method's record lists are
 // copied, so values, passwords and tokens stay out.
 
-import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
-import { printableJson } from '../../base/unprintable.js';
-import type { FieldDescription } from '../../wire/description.js';
-import { isUtf8, ProtobufError, Reader } from '../../wire/protobuf.js';
+import { fromLatin1, fromUtf8, latin1, utf8 } from '../../../base/bytes.js';
+import { printableJson } from '../../../base/unprintable.js';
+import type { FieldDescription } from '../../../wire/description.js';
+import { isUtf8, ProtobufError, Reader } from '../../../wire/protobuf.js';
 import type { AuditBuffer } from './audit-buffer.js';
 
 /** Fields that would collide with those of the line itself. */

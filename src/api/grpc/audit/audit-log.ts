@@ -1,16 +1,16 @@
 // The lines of the audit log, for every entry point. A request that may have had an effect is always
 // written. All others share a rate limit, which is separate for clients without a login.
 
-import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
-import { Code, codeName } from '../../base/errors.js';
-import { AUDIT_FIELDS_BYTES } from '../../base/limits.js';
-import type { Clock, Host } from '../../host/host.js';
-import type { Peer } from '../../rpc/server-call.js';
-import type { MessageDescription } from '../../wire/description.js';
-import { PutRequestDescription } from '../../wire/gen/etcdserverpb.js';
-import type { GrpcStatus } from '../../wire/grpc.js';
-import { hostAndPort } from '../../wire/ip-address.js';
-import { ProtobufError } from '../../wire/protobuf.js';
+import { EMPTY_BYTES, utf8 } from '../../../base/bytes.js';
+import { Code, codeName } from '../../../base/errors.js';
+import { AUDIT_FIELDS_BYTES } from '../../../base/limits.js';
+import type { Clock, Host } from '../../../host/host.js';
+import type { Peer } from '../../../rpc/server-call.js';
+import type { MessageDescription } from '../../../wire/description.js';
+import { PutRequestDescription } from '../../../wire/gen/etcdserverpb.js';
+import type { GrpcStatus } from '../../../wire/grpc.js';
+import { hostAndPort } from '../../../wire/ip-address.js';
+import { ProtobufError } from '../../../wire/protobuf.js';
 import type { AuditSink } from './audit-buffer.js';
 import { addPutFields, textField } from './audit-fields.js';
 import { RejectionLimit } from './audit-rejections.js';

@@ -1,7 +1,7 @@
 // Collects audit lines as bytes. HOT: bench/suites/audit. Joining strings for each put cost more than
 // a tenth of its CPU time.
 
-import { utf8 } from '../../base/bytes.js';
+import { utf8 } from '../../../base/bytes.js';
 
 const CAPACITY_BYTES = 65_536;
 const BASE64 = utf8('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/');

@@ -1,7 +1,7 @@
 // Limits the bytes that rejected requests add to the audit log, so that a flood of them does not
 // rotate the records of accepted ones away. Requests over the limit are counted in summary lines.
 
-import type { Host, TimerHandle } from '../../host/host.js';
+import type { Host, TimerHandle } from '../../../host/host.js';
 
 const AUDIT_REJECTED_BURST_BYTES = 256 * 1024;
 const AUDIT_REJECTED_BYTES_PER_SECOND = 512;

@@ -1,14 +1,14 @@
 // A request's part of an audit line, within a size limit. Only a Txn can exceed the limit. Its
 // remaining operations are counted, and its remaining writes can be listed in further lines.
 
-import { utf8 } from '../../base/bytes.js';
-import { AUDIT_FIELDS_BYTES } from '../../base/limits.js';
-import type { MessageDescription } from '../../wire/description.js';
+import { utf8 } from '../../../base/bytes.js';
+import { AUDIT_FIELDS_BYTES } from '../../../base/limits.js';
+import type { MessageDescription } from '../../../wire/description.js';
 import {
   CompareDescription,
   type RequestOp,
   RequestOpDescription,
-} from '../../wire/gen/etcdserverpb.js';
+} from '../../../wire/gen/etcdserverpb.js';
 import { recordedField } from './audit-fields.js';
 
 /** Each Txn adds three levels of JSON, and common parsers stop at 128. */
