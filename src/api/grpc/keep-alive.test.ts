@@ -80,7 +80,7 @@ test('responses and the end of the stream keep the order of the requests', () =>
 test('a TTL excludes the wait for earlier renewals, and is renewed if nothing remains', () => {
   for (const leads of [false, true]) {
     const member = startMember();
-    const { output } = open(member, 1, 2, 3, 4, 5, DENIED_ID);
+    const { output } = open(member, 1, 2, 3, 4, 5, 6, DENIED_ID);
     member.decide(2, 20);
     member.decide(3, 1);
     member.decide(4, undefined);
@@ -88,9 +88,18 @@ test('a TTL excludes the wait for earlier renewals, and is renewed if nothing re
     member.decide(5, 50);
     Object.assign(member, { nowUs: 2_500_000, leads });
     member.decide(1, 10);
+    member.decide(6, 1);
     assert.deepEqual(member.ids(), leads ? [] : [3]);
     if (!leads) member.decide(3, 5);
-    assert.deepEqual(output, ['1:10', '2:17', '3:5', '4:0', '5:50', Errors.permissionDenied]);
+    assert.deepEqual(output, [
+      '1:10',
+      '2:17',
+      '3:5',
+      '4:0',
+      '5:50',
+      '6:1',
+      Errors.permissionDenied,
+    ]);
   }
 });
 
@@ -114,6 +123,9 @@ test('pending renewals are limited for each stream and for the member', () => {
   member.decide(1, 10);
   assert.equal(streams[0].isPaused, false);
   assert.deepEqual([fill(open(member)), fill(open(member))], [1, 1]);
+  const late = open(member, 2);
+  member.decide(2, 20);
+  assert.deepEqual([late.output, late.isPaused], [['2:20'], false]);
 });
 
 test('input pauses for a slow reader, and after a share of the event loop', () => {

@@ -47,4 +47,5 @@ test('a released operation runs beside the current one, and starts no other', as
   assert.equal(await startedAfter(runs[0].release), 2);
   assert.equal(await startedAfter(runs[1].end), 2);
   assert.equal(await startedAfter(runs[0].end), 3);
+  assert.equal(order.isBusy('a'), true);
 });
