@@ -156,10 +156,12 @@ export class TestBed {
     const [first = '', ...args] = this.isApart ? inOwnNamespaces(shell) : command;
     const output = openSync(log, 'w');
     const temporary = join(folder, '..', '..', 'tmp');
+    // Node.js parses these certificates at every start, and the tests give each etcdctl little time.
+    const { NODE_EXTRA_CA_CERTS: _, ...inherited } = process.env;
     return new Promise((resolve, reject) => {
       const child = spawn(first, args, {
         cwd: folder,
-        env: { ...process.env, ...test.env, TMPDIR: temporary, RESULTS_DIR: temporary },
+        env: { ...inherited, ...test.env, TMPDIR: temporary, RESULTS_DIR: temporary },
         stdio: ['ignore', output, output],
         timeout: TEST_TIMEOUT_MS,
         killSignal: 'SIGKILL',
