@@ -146,7 +146,9 @@ async function testOperatorChanges(cluster: KubernetesCluster): Promise<void> {
   await setSecret(db, 'PUT', 'root', { password: 'echoed\n' });
   await install();
   await db.untilLogged('db-0', /refusing to bootstrap: .* has a control character/);
-  await setSecret(db, 'PUT', 'root', { password: '' });
+  await db.call('DELETE', 'secrets/root');
+  await db.untilLogged('db-0', /CreateContainerConfigError: GET \S+secrets\/root: 404/);
+  await setSecret(db, 'POST', 'root', { password: '' });
   await db.untilLogged('db-0', /refusing to bootstrap: .* is empty/);
   await setSecret(db, 'PUT', 'root', { password: PASSWORD });
   await db.untilRolledOut();

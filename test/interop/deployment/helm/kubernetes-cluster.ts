@@ -12,7 +12,7 @@ import { ApiServer, findApiServer } from '../../../harness/kube-apiserver.js';
 import { OUR_ETCD } from '../../../harness/oracles.js';
 import type { Image } from '../../../harness/image.js';
 import { NODE_ADDRESS, PodNetwork } from './pod-network.js';
-import { type Manifest, type PodHost, RunningPod } from './running-pod.js';
+import { type Manifest, NotFound, type PodHost, RunningPod } from './running-pod.js';
 
 const SYNC_MS = 400;
 const CONTROLLERS = 'statefulset,pvc-protection,serviceaccount,garbagecollector';
@@ -49,7 +49,9 @@ export class KubernetesCluster implements PodHost {
 
   async call(method: string, path: string, body?: object): Promise<Manifest> {
     const { status, text } = await this.api.call(method, path, body);
-    assert.ok(status >= 200 && status < 300, `${method} ${path}: ${status} ${text}`);
+    const outcome = `${method} ${path}: ${status} ${text}`;
+    if (status === 404) throw new NotFound(outcome);
+    assert.ok(status >= 200 && status < 300, outcome);
     return JSON.parse(text);
   }
 
@@ -71,10 +73,14 @@ export class KubernetesCluster implements PodHost {
     t.after(() => manager.kill('SIGKILL'));
   }
 
+  /**
+   * Never rejects, because the later hooks that stop the control plane would not run. An earlier
+   * failure of a pod or of the scheduler has failed the test as an unhandled rejection.
+   */
   private async stop(): Promise<void> {
     this.isStopped = true;
-    await this.syncing;
-    await Promise.all([...this.pods.values()].map((pod) => pod.stop('SIGKILL')));
+    await Promise.allSettled([this.syncing]);
+    await Promise.allSettled([...this.pods.values()].map((pod) => pod.stop('SIGKILL')));
     this.network.stop();
   }
 

@@ -15,11 +15,14 @@ const RESTART_MS = 2000;
 /** A Kubernetes object as the API server returns it. */
 export type Manifest = ReturnType<typeof JSON.parse>;
 
+/** The API server has no such object. */
+export class NotFound extends Error {}
+
 export interface PodHost {
   readonly folder: string;
   readonly image: Image;
   readonly network: PodNetwork;
-  /** Rejects unless the request succeeds. */
+  /** Rejects unless the request succeeds, with `NotFound` for status 404. */
   call(method: string, path: string, body?: object): Promise<Manifest>;
 }
 
@@ -117,7 +120,18 @@ export class RunningPod {
     this.isReady = isReady;
   }
 
+  /** Undefined if the pod is stopping, or refers to a missing object: a kubelet then retries. */
   private async start(spec: Manifest): Promise<Container | undefined> {
+    try {
+      return await this.createContainer(spec);
+    } catch (error) {
+      if (!(error instanceof NotFound)) throw error;
+      this.earlierLogs += `CreateContainerConfigError: ${error.message}\n`;
+      return undefined;
+    }
+  }
+
+  private async createContainer(spec: Manifest): Promise<Container | undefined> {
     const env = await this.variablesOf(spec);
     const mounts = [...(await this.mountsOf(spec)), ...this.networkFiles()];
     if (this.isStopping) return undefined;
