@@ -18,7 +18,8 @@ import { countFrom, SEED } from '../../harness/run-settings.js';
 
 const TOOL = join(ROOT, 'dist', 'tools', 'differential', 'main.js');
 const RANDOM = String(countFrom('DIFFERENTIAL_RANDOM', 2000, { deep: 10_000 }));
-const TOOL_TIMEOUT_MS = 600_000;
+/** It only ends a hang, so it grows with the number of requests. */
+const TOOL_TIMEOUT_MS = 600_000 + 100 * Number(RANDOM);
 /** The real member's disk is not under test here, and its fsync is most of the time. */
 const REAL_FLAGS = ['--unsafe-no-fsync'];
 /** Rows wait for the progress that a watcher is told of by the clock, and log in all the time. */
