@@ -115,9 +115,13 @@ class FaultyRun {
     return this.isTriedAgain() && present.kind === kind && isAgain;
   }
 
+  /** Boot's second pass reads runs of pages, so its read can start before the one that failed. */
   private repeatsRead(present: DiskOperation): boolean {
-    const { kind, path, positionBytes } = this.operation;
-    const isSamePlace = present.path === path && present.positionBytes === positionBytes;
+    const { kind, path, positionBytes, sizeBytes } = this.operation;
+    const startsBefore = present.positionBytes < positionBytes;
+    const coversAll = present.positionBytes + present.sizeBytes >= positionBytes + sizeBytes;
+    const isCovered = present.positionBytes === positionBytes || (startsBefore && coversAll);
+    const isSamePlace = present.path === path && isCovered;
     return kind === 'read' && present.kind === kind && isSamePlace;
   }
 
