@@ -13,7 +13,7 @@ const HEADLINES: readonly (readonly [label: string, row: string, metric: string]
   ['Kubernetes workload on three members, updates/s', 'Kubernetes, saturated', 'updates/s'],
   ['1,000 clients on three members, puts/s', 'Puts of 1,000 clients', 'requests/s'],
   ['One client on three fresh members, puts/s', "One client's puts, fresh", 'requests/s'],
-  ['CPU of three members at 50 puts/s, ms/s', '50 puts/s, warm', 'CPU of all members, ms/s'],
+  ['CPU of three warm members at 50 puts/s, ms/s', '50 puts/s, warm', 'CPU of all members, ms/s'],
   [
     'Write pause on a surviving member after `kill -9` of the leader, ms',
     '`kill -9` of the leader',
