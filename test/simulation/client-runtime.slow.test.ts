@@ -157,6 +157,71 @@ scenario('stm retries that no longer write run together', 1, async (cluster, cli
   }
 });
 
+scenario('ordered stm retries take one round trip each', 1, async (cluster, client) => {
+  const msOf = async (action) => {
+    const startMs = cluster.nowMs;
+    await action();
+    return cluster.nowMs - startMs;
+  };
+  const inSeries = async (call) => {
+    for (let i = 0; i < 100; i++) await call();
+  };
+  const putsMs = await msOf(() => inSeries(() => client.kv.put('n', '0')));
+  const getsMs = await msOf(() => inSeries(() => client.kv.get('n')));
+  const increment = async (stm) => stm.put('n', `${Number(await stm.get('n')) + 1}`);
+  const stmMs = await msOf(() => times(100, () => client.stm(increment)));
+  assert.equal((await client.kv.get('n')).text, '100');
+  assert.ok(stmMs < putsMs + getsMs / 2, `${stmMs} ms; puts ${putsMs}, gets ${getsMs}`);
+});
+
+for (const isolation of ['serializableSnapshot', 'serializable', 'repeatableReads']) {
+  scenario(`${isolation}: stm retries see what the server stored`, 3, async (cluster, client) => {
+    const rival = await connected(cluster, cluster.newClient('rival'));
+    const lease = await client.grantLease(100);
+    const describe = (kv) => kv && { ...kv.toJSON(), key: undefined };
+    const change = async (index) => {
+      const [owner, prefix] = index % 10 === 9 ? [rival, 's/'] : [client, index % 2 ? 's/' : ''];
+      const scope = prefix === '' ? owner.within('s/') : owner;
+      const { result, revision } = await scope.stm(
+        async (stm) => {
+          const found = [await stm.get(`${prefix}a`), await stm.get(`${prefix}b`)];
+          const seen = found.map(describe);
+          if (found[0]) assert.equal(found[0].key, `${prefix}a`);
+          stm.put(`${prefix}a`, `${index}`, index % 3 ? {} : { lease });
+          if (index % 4 === 1) stm.put(`${prefix}b`, `${index}`);
+          if (index % 7 === 2) stm.delete(`${prefix}b`);
+          for (const kv of [...found, await stm.get(`${prefix}a`)]) kv?.value.fill(0);
+          return seen;
+        },
+        { isolation },
+      );
+      for (const [at, key] of ['s/a', 's/b'].entries()) {
+        const before = await client.kv.get(key, { revision: revision - 1 });
+        assert.deepEqual(result[at], describe(before), `${key} before revision ${revision}`);
+      }
+    };
+    await times(60, change);
+    assert.equal((await client.kv.get('s/a')).version, 60);
+  });
+}
+
+scenario('an stm retry sees the writes from before its call', 1, async (cluster, client) => {
+  const conflictOnce = (text, retry) => {
+    let runs = 0;
+    return client.stm(async (stm) => {
+      const found = await stm.get('k');
+      if (runs++ > 0) return retry(found);
+      await client.kv.put('k', text);
+      stm.put('k', 'own');
+    });
+  };
+  const slow = conflictOnce('old', () => cluster.sleep(800));
+  await cluster.sleep(300);
+  await client.kv.put('k', 'new');
+  assert.equal((await conflictOnce('new', (found) => found.text)).result, 'new');
+  await slow;
+});
+
 scenario('an stm retry that hangs does not stop the others', 1, async (_cluster, client) => {
   const conflictOnce = (retry) => {
     let runs = 0;

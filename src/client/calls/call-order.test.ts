@@ -49,3 +49,13 @@ test('a released operation runs beside the current one, and starts no other', as
   assert.equal(await startedAfter(runs[0].end), 3);
   assert.equal(order.isBusy('a'), true);
 });
+
+test("a subject's operations share an object until the last one ends", async () => {
+  const order = new CallOrder();
+  const sharedOf = (subject) => order.run(subject, undefined, async (_, shared) => shared);
+  const [first, second, other] = await Promise.all(['a', 'a', 'b'].map(sharedOf));
+  assert.deepEqual(first, {});
+  assert.equal(second, first);
+  assert.notEqual(other, first);
+  assert.notEqual(await sharedOf('a'), first);
+});

@@ -6,9 +6,14 @@ import { onAbort } from './signals.js';
 /** `isExtra`: it runs beside the others, so its end starts no further one. */
 type Start = (isExtra: boolean) => void;
 
+interface Queue {
+  readonly waiting: Set<Start>;
+  readonly shared: object;
+}
+
 export class CallOrder {
   /** For each subject with a running operation, those that wait for it. */
-  private readonly queues = new Map<string, Set<Start>>();
+  private readonly queues = new Map<string, Queue>();
 
   isBusy(subject: string): boolean {
     return this.queues.has(subject);
@@ -17,21 +22,23 @@ export class CallOrder {
   /**
    * `signal` ends only the wait. Once `work` has started, its outcome is reported. It may call
    * `release` to start the first waiting operation at once, if that is unlikely to conflict.
+   * The subject's operations all get the same `shared`, which starts empty and ends with the last one.
    */
-  async run<Result>(
+  async run<Result, Shared = object>(
     subject: string,
     signal: AbortSignal | undefined,
-    work: (release: () => void) => Promise<Result>,
+    work: (release: () => void, shared: Partial<Shared>) => Promise<Result>,
   ): Promise<Result> {
     signal?.throwIfAborted();
-    const queue = this.queues.get(subject) ?? new Set();
+    const queue = this.queues.get(subject) ?? { waiting: new Set(), shared: {} };
+    const { waiting, shared } = queue;
     let isExtra = false;
-    if (this.isBusy(subject)) isExtra = await waitIn(queue, signal);
+    if (this.isBusy(subject)) isExtra = await waitIn(waiting, signal);
     else this.queues.set(subject, queue);
     try {
-      return await work(() => startFirst(queue, true));
+      return await work(() => startFirst(waiting, true), shared);
     } finally {
-      if (!isExtra && !startFirst(queue, false)) this.queues.delete(subject);
+      if (!isExtra && !startFirst(waiting, false)) this.queues.delete(subject);
     }
   }
 }

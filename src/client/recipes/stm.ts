@@ -10,6 +10,7 @@
 // out as one transaction that compares these revisions. If a comparison fails, there is a pause,
 // and one request brings the newest values of all that was read. (The failed transaction could
 // bring them, but a key that changes every few milliseconds would be another after the pause.)
+// A retry that has waited for another one of its client starts from that one's values instead.
 // Levels of isolation as in etcd's client/v3/concurrency.
 
 import { Code } from '../../base/errors.js';
@@ -18,10 +19,10 @@ import {
   CLIENT_STM_PAUSE_MS,
   CLIENT_STM_PAUSE_MS_MAX,
 } from '../../base/limits.js';
-import { newKeyValue } from '../../wire/gen/mvccpb.js';
+import { type KeyValue as Message, newKeyValue } from '../../wire/gen/mvccpb.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError } from '../calls/etcd-error.js';
-import { KeyValue } from '../calls/key-value.js';
+import { KeyValue, keyValueOf } from '../calls/key-value.js';
 import type { Key, KeySpace } from '../calls/keys.js';
 import type { Kv } from '../keyspace/kv.js';
 import {
@@ -46,6 +47,7 @@ import {
 } from '../calls/arguments.js';
 import { sleep, bounded } from '../calls/waits.js';
 import { retained } from '../calls/ownership.js';
+import { afterCommit, isUsable, type Known, messageOf } from './stm-known.js';
 
 /** What each level promises: all reads as of one revision; what may not have changed until then. */
 const ISOLATIONS = {
@@ -88,13 +90,10 @@ export interface Stm {
   delete(key: Key): void;
 }
 
-/** Values as of one revision, for a run that is not the first. */
-interface Known {
-  readonly revision: number;
-  readonly found: ReadonlyMap<string, KeyValue | undefined>;
-}
-
-type Committed = { readonly revision: number } | { readonly conflict: readonly Read[] };
+/** A success has the values that are certain afterwards. A conflict has the revision at which it was found. */
+type Committed =
+  | { readonly revision: number; readonly known: Known | undefined }
+  | { readonly revision: number; readonly conflict: readonly Read[] };
 
 interface Read {
   readonly key: Key;
@@ -105,6 +104,7 @@ interface Write {
   readonly key: Key;
   readonly operation: Operation<unknown>;
   readonly kv: KeyValue | undefined;
+  readonly message: Message | undefined;
 }
 
 /** A write whose commit fails if its key has changed after the revision `seenAt`. */
@@ -116,6 +116,11 @@ interface GuardedWrite {
 /** Called when the application's function has returned. */
 type OnWorked = (run: Run) => void;
 
+/** The values that the last retry for a key left, if it succeeded. They save the next one a round trip. */
+interface Handover {
+  known?: Known | undefined;
+}
+
 export async function runStm<Result>(
   { caller, kv, space }: { readonly caller: Caller; readonly kv: Kv; readonly space: KeySpace },
   work: (stm: Stm) => Result | Promise<Result>,
@@ -126,14 +131,32 @@ export async function runStm<Result>(
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
   let reads: readonly Read[] = [];
   let writes: readonly GuardedWrite[] = [];
-  const runOnce = async (onWorked?: OnWorked): Promise<StmResult<Result> | undefined> => {
+  let failedAt = 0;
+  const runOnce = async (
+    handover: Handover = {},
+    onWorked?: OnWorked,
+  ): Promise<StmResult<Result> | undefined> => {
     options.signal?.throwIfAborted();
-    const run = new Run(kv, space, options, await fetch(kv, space, reads, options));
-    const result = await work(run);
-    onWorked?.(run);
-    const committed = await run.commit();
-    if ('revision' in committed) return { result, revision: committed.revision };
+    const keys = reads.map(({ key }) => space.key(key));
+    const known = isUsable(handover.known, keys, failedAt)
+      ? handover.known
+      : await fetch(kv, space, reads, options);
+    const run = new Run(kv, space, options, known);
+    let result: Result;
+    let committed: Committed;
+    try {
+      result = await work(run);
+      onWorked?.(run);
+      committed = await run.commit();
+    } finally {
+      handover.known = undefined;
+    }
+    if ('known' in committed) {
+      handover.known = committed.known;
+      return { result, revision: committed.revision };
+    }
     reads = committed.conflict;
+    failedAt = committed.revision;
     writes = await run.guardedWrites();
     return undefined;
   };
@@ -161,19 +184,20 @@ function retryInOrder<Outcome>(
   caller: Caller,
   key: string,
   { signal }: RequestOptions,
-  retry: (onWorked: OnWorked) => Promise<Outcome>,
+  retry: (handover: Handover, onWorked: OnWorked) => Promise<Outcome>,
 ): Promise<Outcome> {
   return new Promise((resolve, reject) => {
-    const attempt = async (release: () => void): Promise<void> => {
+    const attempt = async (release: () => void, handover: Handover): Promise<void> => {
       let isWritten = false;
-      await retry((run) => {
+      await retry(handover, (run) => {
         isWritten = run.hasWritten(key);
       }).then(resolve, reject);
       if (isWritten) return;
       for (let i = 0; i < RETRIES_RELEASED; i++) release();
     };
-    const start = (release: () => void): Promise<void> =>
-      bounded(caller, attempt(release), { timeoutMs: RETRY_PATIENCE_MS }).catch(() => undefined);
+    const patience = { timeoutMs: RETRY_PATIENCE_MS };
+    const start = (release: () => void, handover: Handover): Promise<void> =>
+      bounded(caller, attempt(release, handover), patience).catch(() => undefined);
     caller.order.run(`stm ${key}`, signal, start).catch(reject);
   });
 }
@@ -229,7 +253,7 @@ class Run implements Stm {
     const read = this.reads.get(bytes);
     if (read !== undefined) return read.found;
     const found = this.known?.found.has(bytes)
-      ? Promise.resolve(this.known.found.get(bytes))
+      ? Promise.resolve(keyValueOf(this.known.found.get(bytes), this.space.prefix))
       : this.read(key);
     this.reads.set(bytes, { key, found });
     return found;
@@ -238,13 +262,19 @@ class Run implements Stm {
   put(key: Key, value: Value, given?: { readonly lease?: LeaseLike | undefined }): void {
     const options = checkPutOptions(given, { lease: PUT_CHECKS.lease });
     const bytes = this.space.key(key);
-    const message = { key: bytes, value: bytesOf(value), lease: leaseIdOf(options.lease) };
-    const kv = new KeyValue(newKeyValue(message), this.space.prefix);
-    this.write(bytes, { key, operation: put(key, value, options), kv });
+    const lease = leaseIdOf(options.lease);
+    const message = newKeyValue({ key: bytes, value: bytesOf(value), lease });
+    const kv = new KeyValue(message, this.space.prefix);
+    this.write(bytes, { key, operation: put(key, value, options), kv, message });
   }
 
   delete(key: Key): void {
-    this.write(this.space.key(key), { key, operation: del(key), kv: undefined });
+    this.write(this.space.key(key), {
+      key,
+      operation: del(key),
+      kv: undefined,
+      message: undefined,
+    });
   }
 
   async commit(): Promise<Committed> {
@@ -252,8 +282,9 @@ class Run implements Stm {
     const { isSnapshot, comparesReads } = this.isolation;
     const revision = (await this.snapshot)?.revision ?? 0;
     // Reads as of one revision are true together already.
-    if (this.writes.size === 0 && isSnapshot) return { revision };
+    if (this.writes.size === 0 && isSnapshot) return { revision, known: this.known };
     const reads = [...this.reads.values()];
+    const compared = comparesReads ? [...this.reads.keys()] : [];
     const conditions: Condition[] = this.writeConditions(revision);
     const seen = await Promise.all(reads.map(({ found }) => found));
     for (const [at, { key }] of comparesReads ? reads.entries() : []) {
@@ -266,7 +297,9 @@ class Run implements Stm {
       },
       this.options,
     );
-    return committed.succeeded ? { revision: committed.revision } : { conflict: reads };
+    if (!committed.succeeded) return { revision: committed.revision, conflict: reads };
+    const commit = { revision: committed.revision, compared, writes: this.writes };
+    return { revision: commit.revision, known: this.known && afterCommit(this.known, commit) };
   }
 
   hasWritten(bytes: string): boolean {
@@ -321,7 +354,8 @@ async function fetch(
   if (reads.length === 0) return undefined;
   const options = { timeoutMs, signal, requireLeader };
   const { revision, results } = await kv.txn({ then: reads.map(({ key }) => get(key)) }, options);
-  return { revision, found: new Map(reads.map(({ key }, at) => [space.key(key), results[at]])) };
+  const keys = reads.map(({ key }) => space.key(key));
+  return { revision, found: new Map(keys.map((key, at) => [key, messageOf(key, results[at])])) };
 }
 
 /** Longer with each conflict, and by chance, so that rivals do not meet again. */
