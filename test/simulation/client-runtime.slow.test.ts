@@ -157,7 +157,7 @@ scenario('stm retries that no longer write run together', 1, async (cluster, cli
   }
 });
 
-scenario('ordered stm retries take one round trip each', 1, async (cluster, client) => {
+scenario('most ordered stm retries take one round trip', 1, async (cluster, client) => {
   const msOf = async (action) => {
     const startMs = cluster.nowMs;
     await action();
@@ -172,6 +172,18 @@ scenario('ordered stm retries take one round trip each', 1, async (cluster, clie
   const stmMs = await msOf(() => times(100, () => client.stm(increment)));
   assert.equal((await client.kv.get('n')).text, '100');
   assert.ok(stmMs < putsMs + getsMs / 2, `${stmMs} ms; puts ${putsMs}, gets ${getsMs}`);
+});
+
+scenario('a burst of stm calls lets another client commit', 1, async (cluster, client) => {
+  const rival = await connected(cluster, cluster.newClient('rival'));
+  const increment = async (stm) => stm.put('n', `${Number((await stm.get('n')) ?? 0) + 1}`);
+  let done = 0;
+  const burst = times(400, () => client.stm(increment).then(() => done++));
+  while (done < 10) await cluster.sleep(1);
+  let rivalCommits = 0;
+  for (; done < 390; rivalCommits++) await rival.stm(increment);
+  await burst;
+  assert.ok(rivalCommits >= 20, `the rival made only ${rivalCommits} commits`);
 });
 
 for (const isolation of ['serializableSnapshot', 'serializable', 'repeatableReads']) {

@@ -11,11 +11,20 @@ const old = (key) =>
   newKeyValue({ key, value, createRevision: 2, modRevision: 4, version: 3, lease: 9n });
 
 test('values are usable if they cover the reads and are as new as the conflict', () => {
-  const known = { revision: 5, found: new Map([['a', undefined]]) };
+  const known = { revision: 5, found: new Map([['a', undefined]]), commits: 0 };
   assert.equal(isUsable(known, ['a'], 5), true);
   assert.equal(isUsable(known, ['a'], 6), false);
   assert.equal(isUsable(known, ['a', 'b'], 5), false);
   assert.equal(isUsable(undefined, [], 0), false);
+});
+
+test('one read serves four commits', () => {
+  let known = { revision: 5, found: new Map(), commits: 0 };
+  for (let i = 0; i < 4; i++) {
+    assert.equal(isUsable(known, [], 5), true);
+    known = afterCommit(known, { revision: 6 + i, compared: [], writes: new Map() });
+  }
+  assert.equal(isUsable(known, [], 5), false);
 });
 
 test('a commit makes only the compared keys certain', () => {
@@ -28,7 +37,7 @@ test('a commit makes only the compared keys certain', () => {
     ['blind', { message: newKeyValue({ key: 'blind' }) }],
   ]);
   const compared = ['kept', 'updated', 'created', 'deleted', 'unknown'];
-  const known = afterCommit({ revision: 5, found }, { revision: 8, compared, writes });
+  const known = afterCommit({ revision: 5, found, commits: 0 }, { revision: 8, compared, writes });
   assert.equal(known.revision, 8);
   const created = { value, createRevision: 8, modRevision: 8, version: 1, lease: 7n };
   assert.deepEqual(Object.fromEntries(known.found), {

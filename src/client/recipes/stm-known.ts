@@ -3,10 +3,15 @@
 import { type KeyValue as Message, newKeyValue } from '../../wire/gen/mvccpb.js';
 import type { KeyValue } from '../calls/key-value.js';
 
+/** Another client can commit only while this one reads, so a longer series would starve it. */
+const COMMITS_PER_READ = 4;
+
 /** Values as of one revision, by full key. The application receives only copies of them. */
 export interface Known {
   readonly revision: number;
   readonly found: ReadonlyMap<string, Message | undefined>;
+  /** The number of commits since they were read from the server. */
+  readonly commits: number;
 }
 
 interface Commit {
@@ -30,7 +35,7 @@ export function isUsable(
   failedAt: number,
 ): boolean {
   if (known === undefined || known.revision < failedAt) return false;
-  return keys.every((key) => known.found.has(key));
+  return known.commits < COMMITS_PER_READ && keys.every((key) => known.found.has(key));
 }
 
 /** The compared keys as the server has stored them. Any other key may have changed. */
@@ -42,7 +47,7 @@ export function afterCommit(known: Known, { revision, compared, writes }: Commit
     const write = writes.get(key);
     found.set(key, write === undefined ? before : stored(write.message, before, revision));
   }
-  return { revision, found };
+  return { revision, found, commits: known.commits + 1 };
 }
 
 function stored(

@@ -10,7 +10,7 @@
 // out as one transaction that compares these revisions. If a comparison fails, there is a pause,
 // and one request brings the newest values of all that was read. (The failed transaction could
 // bring them, but a key that changes every few milliseconds would be another after the pause.)
-// A retry that has waited for another one of its client starts from that one's values instead.
+// A retry that has waited for another one of its client can start from that one's values instead.
 // Levels of isolation as in etcd's client/v3/concurrency.
 
 import { Code } from '../../base/errors.js';
@@ -355,7 +355,8 @@ async function fetch(
   const options = { timeoutMs, signal, requireLeader };
   const { revision, results } = await kv.txn({ then: reads.map(({ key }) => get(key)) }, options);
   const keys = reads.map(({ key }) => space.key(key));
-  return { revision, found: new Map(keys.map((key, at) => [key, messageOf(key, results[at])])) };
+  const found = new Map(keys.map((key, at) => [key, messageOf(key, results[at])]));
+  return { revision, found, commits: 0 };
 }
 
 /** Longer with each conflict, and by chance, so that rivals do not meet again. */
