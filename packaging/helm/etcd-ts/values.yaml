@@ -121,6 +121,8 @@ ports:
 
 clusterDomain: cluster.local
 serviceAccountName: ''
+# Members need the token only for --oidc-token-file. See "Kubernetes service accounts" in docs/reference/SASL.md.
+automountServiceAccountToken: false
 priorityClassName: ''
 podAnnotations: {}
 podLabels: {}

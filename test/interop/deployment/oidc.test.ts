@@ -86,7 +86,7 @@ test('service-account tokens of kube-apiserver', { skip }, async (t) => {
     const untrusting = await start(t, flags);
     await assert.rejects(untrusting.write(token), /cannot fetch the signing keys/);
     await untrusting.logged(/unable to verify the first certificate/);
-    const { write, member } = await start(t, flags, { SSL_CERT_FILE: ca.cert });
+    const { write, member } = await start(t, flags, { NODE_EXTRA_CA_CERTS: ca.cert });
     await assert.rejects(write(token), /cannot fetch the signing keys/);
     writeFileSync(path, `${podToken}\n`);
     await write(token);

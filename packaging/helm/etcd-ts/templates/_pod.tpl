@@ -19,7 +19,7 @@ metadata:
 spec:
   # A Service named etcd would add ETCD_ variables.
   enableServiceLinks: false
-  automountServiceAccountToken: false
+  automountServiceAccountToken: {{ $values.automountServiceAccountToken | default false }}
   {{- /* The API server drops empty fields, which would then differ from the manifest. */}}
   {{- range $field, $value := merge (pick $values "serviceAccountName" "priorityClassName") (pick $group "nodeSelector" "tolerations") }}
   {{- if $value }}

@@ -263,6 +263,20 @@ test('labels, variables and security contexts extend the defaults', { skip }, as
   });
 });
 
+test("pods get a service account token only with SASL.md's values", { skip }, async (t) => {
+  const page = readFileSync(join(ROOT, 'docs/reference/SASL.md'), 'utf8');
+  const path = join(temporaryFolder(t, 'values'), 'values.yaml');
+  writeFileSync(path, /^```yaml\n(.*?)^```/ms.exec(page)[1]);
+  const mounts = async (value: string) =>
+    specsOf(await render(['replicas.count=1', value]), 'StatefulSet').map(
+      ({ template }) => template.spec.automountServiceAccountToken,
+    );
+  assert.deepEqual(await mounts(`--values=${path}`), [true, true]);
+  assert.deepEqual(await mounts('serviceAccountName=db'), [false, false]);
+  // With --reuse-values, an upgrade from an older chart lacks the value.
+  assert.deepEqual(await mounts('automountServiceAccountToken=null'), [false, false]);
+});
+
 test('a restore from another archive does not back up to it', { skip }, async () => {
   const { initContainers, containers } = (
     await voters(
