@@ -13,6 +13,7 @@ import { Failure } from '../command/failure.js';
 import { openArchive, warnOfReplaced } from './backup-source.js';
 import type { Call } from './call.js';
 import { fileWords, newHost, openForReading } from './database-file.js';
+import { openUnpacked } from './packed/packed-snapshot.js';
 import type { StepProgress } from './step-progress.js';
 
 export function isArchiveUrl(name: string): boolean {
@@ -81,7 +82,11 @@ export class SourceReader {
     if (host.disk.stat(dataDir) === undefined) throw new BackupError('no such file or directory');
     const database = host.disk.stat(dbPath) && (await this.lock(dbPath));
     const directory = { host, paths, database, progress };
-    if (dbPath === dataDir) return readSnapshot(name, directory);
+    if (database !== undefined && dbPath === dataDir)
+      return readSnapshot(name, {
+        ...directory,
+        database: await this.unpacked(database, progress),
+      });
     const segments = host.disk.stat(walDir) ? host.disk.list(walDir) : [];
     if (segments.some((each) => each.endsWith('.wal'))) return readDirectory(name, directory);
     throw new BackupError(
@@ -89,6 +94,13 @@ export class SourceReader {
         ? 'it has no member/snap/db and no WAL; pass a data directory, a snapshot file, or a backup as a file:// or s3:// URL'
         : `there is no WAL in ${walDir}. If the member has --wal-dir, pass ${dataDir},WAL_DIR. If the WAL is lost, pass ${dbPath}`,
     );
+  }
+
+  private async unpacked(file: DiskFile, progress: OnProgress): Promise<DiskFile> {
+    const dataDir = this.call.flags.text('data-dir');
+    const unpacked = await openUnpacked(this.host, file, { dataDir, progress });
+    if (unpacked !== undefined) this.opened.push(unpacked);
+    return unpacked ?? file;
   }
 
   private async lock(path: string): Promise<DiskFile> {

@@ -28,6 +28,7 @@ import type { FlagValues } from '../command/flag-set.js';
 import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
 import { diskWords, loggerOf, newMemberHost } from './database-file.js';
+import { unpackerOf } from './packed/packed-snapshot.js';
 import { isVerificationWanted, verifyMember } from './verification.js';
 
 export async function restore(call: Call): Promise<void> {
@@ -60,7 +61,8 @@ export async function restoreFrom(
     bumpRevision,
     walSegmentBytes: WAL_SEGMENT_BYTES,
   };
-  await restored(host, log, options, build);
+  const builder = build ?? unpackerOf(host.disk, snapshotPath, options.skipHashCheck);
+  await restored(host, log, options, builder);
   if (isVerificationWanted(process.env)) await verifyMember(call, host, log, options);
 }
 

@@ -13,6 +13,7 @@ import type { Crypto, DiskFile } from '../../host/host.js';
 
 const CHECKSUM_BYTES = 32;
 const SECTOR_BYTES = 512;
+const MISSING_HASH = 'snapshot missing hash but --skip-hash-check=false';
 
 export interface SnapshotCopy {
   readonly from: DiskFile;
@@ -34,7 +35,7 @@ export function copySnapshot(copy: SnapshotCopy): string | undefined {
   const sizeBytes = from.sizeBytes();
   if (sizeBytes < CHECKSUM_BYTES) return `seek ${from.path}: invalid argument`;
   const isChecked = hasChecksum(sizeBytes) && !skipHashCheck;
-  if (!isChecked && !skipHashCheck) return 'snapshot missing hash but --skip-hash-check=false';
+  if (!isChecked && !skipHashCheck) return MISSING_HASH;
   const databaseBytes = hasChecksum(sizeBytes) ? sizeBytes - CHECKSUM_BYTES : sizeBytes;
   const sum = crypto.sha256();
   forEachPart(from, databaseBytes, (part, positionBytes) => {
@@ -44,6 +45,17 @@ export function copySnapshot(copy: SnapshotCopy): string | undefined {
   });
   to.syncNow();
   return isChecked ? sumComplaint(from, databaseBytes, sum.digest()) : undefined;
+}
+
+/** Like `copySnapshot`, but turns the file itself into the database, and does not sync it. */
+export function removeChecksum(
+  file: DiskFile,
+  { crypto, skipHashCheck }: Pick<SnapshotCopy, 'crypto' | 'skipHashCheck'>,
+): string | undefined {
+  if (!hasChecksum(file.sizeBytes())) return skipHashCheck ? undefined : MISSING_HASH;
+  const complaint = skipHashCheck ? undefined : checksumComplaint(file, crypto);
+  file.truncateNow(file.sizeBytes() - CHECKSUM_BYTES);
+  return complaint;
 }
 
 /**

@@ -17,14 +17,13 @@ import { Progress } from '../../command/progress.js';
 import type { KeyCall } from '../../keys/key-call.js';
 import type { Call } from '../call.js';
 import { assertExists, diskWords, newHost, openForReading } from '../database-file.js';
+import { packingOf, unpackAdvice } from '../packed/packing.js';
 import { WatchedFile } from '../watched-file.js';
 import { lagWarning } from './wal-lag.js';
 
 const DATABASE_IN_DATA_DIR = join('member', 'snap', 'db');
 /** In a data directory, its `member` and its `snap`. */
 const DATABASE_PLACES = [DATABASE_IN_DATA_DIR, join('snap', 'db'), 'db'];
-/** The first bytes of gzip, zip, zstd, xz and bzip2 files, in hex. */
-const COMPRESSED = /^(1f8b|504b0304|28b52ffd|fd377a58|425a68)/;
 
 type Use = (reader: DatabaseReader) => Promise<void>;
 
@@ -126,10 +125,9 @@ function open(source: Source): Promise<Opened> {
 }
 
 function notADatabase(file: DiskFile): Failure {
-  const head = Buffer.alloc(4);
-  file.readAt(head, 0);
-  const advice = COMPRESSED.test(head.toString('hex'))
-    ? 'it is compressed, so unpack it first'
+  const packing = packingOf(file);
+  const advice = packing
+    ? unpackAdvice(packing)
     : 'name a file from etcdctl snapshot save, or a data directory';
   return failure(`${file.path} is not an etcd snapshot or database; ${advice}`);
 }

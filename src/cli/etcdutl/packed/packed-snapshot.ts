@@ -1,0 +1,76 @@
+// Where `snapshot restore` and `recover` unpack a snapshot: on the volume of the new data directory.
+
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { type Disk, DiskError, type DiskFile, type Host } from '../../../host/host.js';
+import { BackupError } from '../../../host/object-store.js';
+import type { OnProgress } from '../../../restore/salvage/damage.js';
+import { removeChecksum } from '../../../server/snapshots/snapshot-copy.js';
+import { systemWords } from '../../command/go-text.js';
+import { Progress } from '../../command/progress.js';
+import { packingOf } from './packing.js';
+import { unpack } from './unpack.js';
+
+/** For a packed snapshot, the function that creates `snap/db` in a member directory. */
+export function unpackerOf(
+  disk: Disk,
+  path: string,
+  skipHashCheck: boolean,
+): ((host: Host, memberDir: string) => Promise<void>) | undefined {
+  if (disk.stat(path)?.kind !== 'file') return undefined;
+  const from = disk.open(path, { mode: 'read' });
+  const packing = packingOf(from);
+  if (packing === undefined) {
+    from.close();
+    return undefined;
+  }
+  return async ({ crypto }, memberDir) => {
+    const to = disk.open(join(memberDir, 'snap', 'db'), { mode: 'create-new' });
+    const progress = new Progress(`unpacking ${path}`);
+    try {
+      await unpack({ from, to, packing, onRead: (done, total) => progress.report(done, total) });
+      const problem = removeChecksum(to, { crypto, skipHashCheck });
+      if (problem !== undefined) throw new BackupError(problem);
+    } catch (error) {
+      throw error instanceof BackupError ? new BackupError(`${path}: ${error.message}`) : error;
+    } finally {
+      progress.end();
+      from.close();
+      to.close();
+    }
+  };
+}
+
+/**
+ * For a packed snapshot, its contents in an unlinked file, which no interruption leaves behind.
+ * With an empty `dataDir`, that file is in TMPDIR. Throws BackupError.
+ */
+export async function openUnpacked(
+  { disk, random }: Host,
+  from: DiskFile,
+  { dataDir, progress }: { readonly dataDir: string; readonly progress: OnProgress },
+): Promise<DiskFile | undefined> {
+  const packing = packingOf(from);
+  if (packing === undefined) return undefined;
+  const folder = dataDir === '' ? tmpdir() : nearestExisting(disk, resolve(dataDir));
+  let to: DiskFile | undefined;
+  try {
+    to = disk.open(join(folder, `unpacked-${random.u32()}.tmp`), { mode: 'create-new' });
+    disk.removeNow(to.path);
+    await unpack({ from, to, packing, onRead: (done, all) => progress('unpacking', done, all) });
+    // Messages name the operator's file.
+    return Object.assign(to, { path: from.path });
+  } catch (error) {
+    to?.close();
+    if (!(error instanceof DiskError)) throw error;
+    const place = dataDir === '' ? `TMPDIR (${folder})` : folder;
+    throw new BackupError(
+      `cannot unpack it into ${place}: ${systemWords(error.code, error.message)}`,
+    );
+  }
+}
+
+function nearestExisting(disk: Disk, path: string): string {
+  const isLast = disk.stat(path) !== undefined || dirname(path) === path;
+  return isLast ? path : nearestExisting(disk, dirname(path));
+}
