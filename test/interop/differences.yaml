@@ -193,6 +193,11 @@ C14:
   theirs: on stdout
   ours: on stderr
   reason: Standard output carries only the result
+C15:
+  request: '`endpoint health` with endpoints of different clusters'
+  theirs: exit code 0
+  ours: the same rows, then an error with the cluster IDs and exit code 1
+  reason: A client with these endpoints reads and writes both clusters
 
 # etcdutl: test/interop/etcd/commands/our-etcdutl.test.ts
 U1:

@@ -15,6 +15,7 @@ export type ClientReason =
   | 'accountFailed'
   | 'closed'
   | 'conflict'
+  | 'differentClusters'
   | 'fellBehind'
   | 'keyExists'
   | 'locked'

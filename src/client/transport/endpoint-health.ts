@@ -11,6 +11,7 @@ import type { Address, TimerHandle, Timers } from '../../host/host.js';
 import type { CallOptions, GrpcChannel, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import { encodeMemberListRequest } from '../../wire/gen/etcdserverpb.js';
 import { isFromLearner } from '../calls/transient.js';
+import { ClusterCheck } from './cluster-check.js';
 
 /** A client with several endpoints probes them at this interval while it has calls in flight. */
 const CLIENT_PROBE_INTERVAL_MS = 5000;
@@ -30,6 +31,7 @@ export interface MonitoredCall {
 }
 
 export class EndpointHealth {
+  readonly clusters: ClusterCheck;
   private readonly timers: Timers;
   private readonly channels: () => readonly GrpcChannel[];
   /** Unordered; each call knows its index. A Set would allocate on the hot path. */
@@ -48,6 +50,15 @@ export class EndpointHealth {
   constructor(timers: Timers, channels: () => readonly GrpcChannel[]) {
     this.timers = timers;
     this.channels = channels;
+    this.clusters = new ClusterCheck(channels);
+  }
+
+  /** Only the first response on each connection is decoded. */
+  onResponse(channel: GrpcChannel, response: Uint8Array): void {
+    if (!this.isEnabled || this.clusters.knows(channel)) return;
+    if (!this.clusters.record(channel, response)) return;
+    this.isProbeWanted = true;
+    if (!this.isProbing) this.probe();
   }
 
   isHealthy(address: Address): boolean {
@@ -76,7 +87,7 @@ export class EndpointHealth {
     this.isEnabled = isEnabled;
     this.timer?.cancel();
     this.timer = undefined;
-    if (this.calls.length > 0) this.schedule();
+    if (this.calls.length > 0 || this.clusters.isSplit) this.schedule();
   }
 
   private schedule(): void {
@@ -91,7 +102,7 @@ export class EndpointHealth {
     if (this.isProbing) return;
     const isDue = (this.ticks - this.probedTick) * CLIENT_SLOW_CALL_MS >= CLIENT_PROBE_INTERVAL_MS;
     const isSlow = this.calls.some((call) => call.dueTick < this.ticks);
-    if (isDue || isSlow || this.isProbeWanted) this.probe();
+    if (isDue || isSlow || this.isProbeWanted || this.clusters.isSplit) this.probe();
   }
 
   private probe(): void {
@@ -102,13 +113,17 @@ export class EndpointHealth {
     this.isProbing = true;
     const options = { timeoutMs: CLIENT_PROBE_TIMEOUT_MS, metadata: this.metadata ?? [] };
     const failed = new Set<Address>();
-    let pending = channels.length;
+    const probes = new Map<GrpcChannel, GrpcStatus>();
     for (const channel of channels) {
-      channel.unary(PATH, PROBE, options, (status) => {
+      channel.unary(PATH, PROBE, options, (status, response) => {
+        probes.set(channel, status);
+        this.clusters.record(channel, response);
         if (isFailure(status)) failed.add(channel.address);
         else this.unhealthy.delete(channel.address);
-        if (--pending > 0) return;
+        if (probes.size < channels.length) return;
         this.isProbing = false;
+        this.clusters.endRound(probes);
+        if (this.clusters.isSplit) this.schedule();
         if (failed.size < channels.length) this.evict(failed);
         else this.isProbeWanted = true;
       });

@@ -79,13 +79,18 @@ export class RetriedCall implements ClientCall {
   }
 
   private send(channel: GrpcChannel): void {
+    const { health, endpointCount } = this.access.balance;
+    const refusal = health.clusters.refusal();
+    if (refusal !== undefined) {
+      this.access.balance.options.host.timers.endOfTurn(() => this.end(refusal, EMPTY_BYTES));
+      return;
+    }
     this.sentWith = this.access.credentials.metadata;
     const options = this.access.optionsFor(
       this.options,
       this.deadlineUs,
       this.sendings === 1 && this.pending === undefined,
     );
-    const { health, endpointCount } = this.access.balance;
     const { path, isRepeatable, isQuick, failsFast } = this.target;
     let isMoved = false;
     const move = (): void => {
@@ -97,6 +102,7 @@ export class RetriedCall implements ClientCall {
     const monitored = isMonitored ? health.monitor(channel.address, 'unary', move) : undefined;
     const call = channel.unary(path, this.request, options, (status, message) => {
       if (monitored !== undefined) health.release(monitored, status);
+      if (status.code === Code.ok) health.onResponse(channel, message);
       if (this.done === undefined) return;
       if (status.code === Code.ok) this.end(status, message);
       else this.judge(isMoved ? UNHEALTHY : status);

@@ -5,7 +5,8 @@
 
 import { Errors } from '../../../../base/errors.js';
 import { type Client, EtcdError } from '../../../../client/client.js';
-import { AlarmAction, type AlarmMember, AlarmType } from '../../../../wire/gen/etcdserverpb.js';
+import { differentClustersText } from '../../../../client/transport/cluster-check.js';
+import { AlarmAction, type AlarmResponse, AlarmType } from '../../../../wire/gen/etcdserverpb.js';
 import { usableUrls } from '../../endpoints.js';
 import { explain } from '../../explain.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
@@ -46,21 +47,31 @@ const ALARMS: Readonly<Record<number, string>> = {
   [AlarmType.corrupt]: 'CORRUPT ',
 };
 
+interface Outcome {
+  readonly error: string;
+  readonly clusterId?: bigint | undefined;
+}
+
 export async function health(call: Invocation): Promise<void> {
   const endpoints = await endpointsOf(call, 'endpointHealth');
   const results: EndpointHealth[] = [];
+  const clusterIds = new Map<string, bigint>();
   const asked = endpoints.map(async (endpoint) => {
-    results.push(await healthOf(call, endpoint));
+    const { clusterId, ...result } = await healthOf(call, endpoint);
+    results.push(result);
+    if (clusterId) clusterIds.set(endpoint, clusterId);
   });
   await Promise.all(asked);
   call.print('endpointHealth', results);
+  if (new Set(clusterIds.values()).size > 1)
+    throw new Failure(ExitCode.error, `unhealthy cluster: ${differentClustersText(clusterIds)}`);
   if (results.some((result) => result.error !== '')) {
     throw new Failure(ExitCode.error, 'unhealthy cluster');
   }
 }
 
 /** A member is healthy if it reads through the leader and no alarm is raised. */
-async function healthOf(call: Invocation, endpoint: string): Promise<EndpointHealth> {
+async function healthOf(call: Invocation, endpoint: string): Promise<EndpointHealth & Outcome> {
   const client = await call.connect('endpointHealth', [endpoint]);
   const { limit } = call;
   const startedMs = performance.now();
@@ -73,21 +84,21 @@ async function healthOf(call: Invocation, endpoint: string): Promise<EndpointHea
     if (words !== Errors.permissionDenied.message) error = words;
   }
   const took = elapsedText(startedMs);
-  if (error === '') error = await alarmsOf(client, limit);
-  return { endpoint, isHealthy: error === '', took, error };
+  const outcome = error === '' ? await alarmsOf(client, limit) : { error };
+  return { endpoint, isHealthy: outcome.error === '', took, ...outcome };
 }
 
-async function alarmsOf(client: Client, limit: { timeoutMs: number }): Promise<string> {
-  let alarms: readonly AlarmMember[];
+async function alarmsOf(client: Client, limit: { timeoutMs: number }): Promise<Outcome> {
+  let response: AlarmResponse;
   try {
-    ({ alarms } = await client.rpc.maintenance.alarm({ action: AlarmAction.get }, limit));
+    response = await client.rpc.maintenance.alarm({ action: AlarmAction.get }, limit);
   } catch (error) {
     wordsOf(error);
-    return 'Unable to fetch the alarm list';
+    return { error: 'Unable to fetch the alarm list' };
   }
-  if (alarms.length === 0) return '';
-  const names = alarms.map(({ alarm }) => ALARMS[alarm] ?? 'UNKNOWN ');
-  return `Active Alarm(s): ${names.join('')}`;
+  const names = response.alarms.map(({ alarm }) => ALARMS[alarm] ?? 'UNKNOWN ');
+  const error = names.length === 0 ? '' : `Active Alarm(s): ${names.join('')}`;
+  return { error, clusterId: response.header?.clusterId };
 }
 
 export async function status(call: Invocation): Promise<void> {
