@@ -22,6 +22,8 @@ voters:
   initial: 3
   # Ordinals of voters that lost their volume and may replace their old member.
   replace: []
+  # Any voter with an empty volume replaces its old member, while the others have a quorum.
+  autoReplace: false
   # How long a started voter stays unready, which paces rolling updates and node drains.
   # It must exceed the time for which DNS caches a pod's old address.
   minReadySeconds: 35

@@ -13,7 +13,7 @@ import { Client } from '../../../src/client/client.js';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
-import { CHART, CHART_0_6_0 } from '../deployment/helm/helm.js';
+import { CHART, CHART_0_7_0 } from '../deployment/helm/helm.js';
 import { commandsOf } from '../deployment/helm/page-commands.js';
 
 type Shell = (commands: string) => Promise<string>;
@@ -24,7 +24,8 @@ const ROLLOUT = 'kubectl rollout status statefulset/db';
 const RECOVER = commandsOf('HELM.md', 'Recover from quorum loss');
 const CHECKS = {
   'the chart runs as a dependency': checkDependency,
-  'a release of 0.6.0 upgrades with no failed write': checkUpgrade,
+  'a release of 0.7.0 upgrades with no failed write': checkUpgrade,
+  'a deleted volume heals with no further command': checkAutoReplace,
   'the cluster recovers from one volume, and then from a snapshot file': checkRecovery,
 };
 
@@ -84,7 +85,7 @@ async function checkDependency(sh: Shell): Promise<void> {
 }
 
 async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
-  await sh(`helm install db ${CHART_0_6_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
+  await sh(`helm install db ${CHART_0_7_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
   const endpoints = [0, 1, 2].map((n) => `db-${n}.db-members.${namespace}.svc.cluster.local:2379`);
   const client = new Client({ endpoints });
   const uids = async () => (await sh('kubectl get pods -o jsonpath={..metadata.uid}')).split(' ');
@@ -115,6 +116,35 @@ async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
   const count = await etcdctl(sh, 'db-0', 'get w/ --prefix --count-only -w fields');
   assert.match(count, new RegExp(`"Count" : ${writes}$`, 'm'));
   await assertThreeVoters(sh, 'db', 'kept');
+}
+
+async function checkAutoReplace(sh: Shell): Promise<void> {
+  await sh(`kubectl create secret generic db-root --from-literal=password=secret
+    helm install db ${CHART} -f $VALUES --set voters.autoReplace=true,auth.rootSecret=db-root
+    ${ROLLOUT}`);
+  await etcdctl(sh, 'db-1', 'put key kept');
+  const members = async () => (await etcdctl(sh, 'db-1', 'member list')).split('\n');
+  const lose = (...pods: string[]) =>
+    sh(`kubectl delete ${pods.map((pod) => `pvc/data-${pod} pod/${pod}`).join(' ')}`);
+  // The second loss is that of a member that has joined.
+  for (const pod of ['db-0', 'db-0', 'db-2']) {
+    const before = await members();
+    await lose(pod);
+    await sh(ROLLOUT);
+    await assertThreeVoters(sh, 'db', 'kept');
+    const added = (await members()).filter((member) => !before.includes(member));
+    assert.deepEqual(
+      added.map((member) => member.split(', ')[2]),
+      [pod],
+    );
+  }
+
+  // Two empty voters must not bootstrap beside the one that has the data.
+  await lose('db-0', 'db-2');
+  for (const pod of ['db-0', 'db-2']) {
+    await eventually(() => sh(`kubectl logs ${pod} | grep 'already been bootstrapped'`), 1000);
+  }
+  assert.equal(await sh('kubectl get pods -o jsonpath={..ready}'), 'false false false');
 }
 
 async function checkRecovery(sh: Shell): Promise<void> {

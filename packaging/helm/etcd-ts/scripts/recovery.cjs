@@ -41,6 +41,8 @@ async function main() {
   const { values: options, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
   const [name, ...sources] = positionals;
   if (options.help) return console.log(USAGE);
+  // For start.sh and restore.sh. A DNS lookup may still be open.
+  if (name === 'cluster-ready') process.exit((await isClusterReady()) ? 0 : 1);
   if (!env.RECOVERY_ID) throw new Error(`set the chart's recovery.id, and then run ${USAGE}`);
   if (name === 'wait') return wait();
   if (name === 'inspect') return runRecover(sources, options, []);
@@ -160,7 +162,7 @@ function isBusy() {
 
 function otherVoters() {
   const hosts = env.JOIN_ENDPOINTS.split(',').map((url) => new URL(url).hostname);
-  return hosts.filter((host) => host !== new URL(env.PEER_URL).hostname);
+  return hosts.filter((host) => host !== new URL(env.CLIENT_URL).hostname);
 }
 
 /** A closed port belongs to a pod whose member is starting or keeps exiting. */

@@ -15,7 +15,10 @@ trap 'exit 143' TERM
 echo "the volume is empty; a confirmation restores $RESTORE_POINT"
 echo "to confirm, run: kubectl exec -n $NAMESPACE $POD_NAME -c restore -- touch $confirmation"
 echo "if other voters have the data, set voters.replace={0} instead, and delete this pod"
-until [ -e "$confirmation" ]; do sleep 1; done
+until [ -e "$confirmation" ]; do
+  if [ "${AUTO_REPLACE-}" = true ] && recovery cluster-ready; then skip "the other voters have a quorum"; fi
+  sleep 1
+done
 
 # A voter that waits to join responds with 503, and one with data with 200.
 node -e '

@@ -105,7 +105,7 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- if and $isVoter $voters.initial }}
   {{- $flags = append $flags "--initial-cluster" }}
 {{- end }}
-{{- if or (not $isVoter) $voters.replace (gt (int $voters.count) (int $voters.initial)) }}
+{{- if or (not $isVoter) $voters.replace $voters.autoReplace (gt (int $voters.count) (int $voters.initial)) }}
   {{- $flags = concat $flags (list "--join" "--join-replace") }}
 {{- end }}
 {{- range $variable := (first .).Values.extraEnv }}

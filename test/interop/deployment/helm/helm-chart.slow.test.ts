@@ -2,11 +2,18 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
-import { CHART, CHART_0_2_0, CHART_0_6_0, helm, skipWithoutHelm as skip } from './helm.js';
+import {
+  CHART,
+  CHART_0_2_0,
+  CHART_0_6_0,
+  CHART_0_7_0,
+  helm,
+  skipWithoutHelm as skip,
+} from './helm.js';
 import type { Manifest } from './running-pod.js';
 import { findCondaProgram } from '../../../harness/conda-programs.js';
 import { temporaryFolder } from '../../../harness/folders.js';
@@ -129,6 +136,29 @@ test('scaling and replacing do not restart the running members', { skip }, async
     await templates('replicas.count=4,voters.count=5,voters.initial=0,voters.replace={1}'),
     before,
   );
+  assert.deepEqual(await templates('replicas.count=1,voters.autoReplace=true'), before);
+});
+
+test('with autoReplace, an initial voter replaces its member only beside a quorum', (t) => {
+  const script = readFileSync(join(CHART, 'scripts/start.sh'), 'utf8');
+  const [BOOTSTRAP, REPLACE] = ['--initial-cluster=all\n', '--join=all --join-replace=true\n'];
+  const flags = (volume: string, variables: object) => {
+    const text = script.replaceAll('/var/lib/etcd', volume).replace('exec etcd', 'echo >&2');
+    const env = {
+      ...{ POD_NAME: 'db-1', ROLE: 'voter', INITIAL_VOTERS: '3', REPLACE_VOTERS: '' },
+      ...{ INITIAL_CLUSTER: 'all', JOIN_ENDPOINTS: 'all', AUTO_REPLACE: 'true', READY: 'true' },
+      ...variables,
+    };
+    return `${spawnSync('/bin/sh', ['-euc', `recovery() { $READY; }\n${text}`], { env }).stderr}`;
+  };
+  const [lost, kept] = ['lost', 'kept'].map((name) => temporaryFolder(t, name));
+  assert.equal(flags(lost, { AUTO_REPLACE: 'false' }), BOOTSTRAP);
+  assert.equal(flags(lost, { READY: 'false' }), BOOTSTRAP);
+  assert.equal(flags(lost, { READY: 'false', INITIAL_VOTERS: '0' }), REPLACE);
+  assert.equal(flags(lost, {}), REPLACE);
+  for (const volume of [lost, kept]) mkdirSync(join(volume, 'data/member'), { recursive: true });
+  assert.equal(flags(lost, { READY: 'false' }), REPLACE);
+  assert.equal(flags(kept, {}), BOOTSTRAP);
 });
 
 test('a release of chart 0.2.0 keeps its immutable fields', { skip }, async () => {
@@ -150,7 +180,7 @@ test('--reuse-values from an old chart gets the defaults of the new values', {
 }, async (t) => {
   const reused = temporaryFolder(t, 'chart');
   cpSync(CHART, reused, { recursive: true });
-  for (const old of [CHART_0_2_0, CHART_0_6_0]) {
+  for (const old of [CHART_0_2_0, CHART_0_6_0, CHART_0_7_0]) {
     writeFileSync(join(reused, 'values.yaml'), await helm(['show', 'values', old]));
     // Chart 0.6.0 has a constant amount, which then counts as the user's.
     const restore = old === CHART_0_6_0 ? [RESTORE, 'restore.bumpRevision=1000000000'] : [RESTORE];
@@ -362,6 +392,7 @@ test('an empty pod does not start a recovery from the backup by default', (t) =>
     POD_NAME: 'db-0',
     RECOVERY_ID: 'first',
     PEER_URL: 'http://127.0.0.1:1',
+    CLIENT_URL: 'http://127.0.0.1:2',
     JOIN_ENDPOINTS: 'http://127.0.0.1:2',
     BACKUP_URL: ARCHIVE,
   };

@@ -243,6 +243,11 @@ async function testSecureRelease(t: TestContext, cluster: KubernetesCluster): Pr
     await db.deletePod('db-0');
     await db.untilRolledOut();
     assert.equal(await read(db, 'db-0', 'key', ROOT_USER), 'after the restore');
+    await db.upgrade('voters.autoReplace=true', '--set-json=voters.replace=[]');
+    await db.loseVolume('db-0');
+    await db.untilLogged('db-0', /not restoring: the other voters have a quorum/);
+    await db.untilRolledOut();
+    assert.equal(await read(db, 'db-0', 'key', ROOT_USER), 'after the restore');
     const cleared = 'restore.url=,restore.revision=,restore.time=,restore.timeline=';
     const dryRun = (values: string) => db.upgrade(values, '--dry-run=server');
     assert.match(await dryRun('restore.enabled=false'), /Clear restore.revision/);
