@@ -27,6 +27,11 @@ export interface MemberChange {
   readonly isPromote: boolean;
 }
 
+/** As GET /members gives them. */
+export function membersJson(members: readonly MemberRecord[]): string {
+  return `[${members.map(memberJson).join(',')}]\n`;
+}
+
 export function memberJson(member: MemberRecord): string {
   const parts = [`"id":${member.id}`, `"peerURLs":${urlsJson(member.peerUrls)}`];
   if (member.isLearner) parts.push('"isLearner":true');

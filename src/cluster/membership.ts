@@ -15,6 +15,7 @@ import { parseVersion, type SemanticVersion, versionText } from '../base/version
 import type { Backend } from '../storage/backend/backend.js';
 import { compareIds } from './identity.js';
 import { type MemberRecord, memberJson, parseMember } from './member-record.js';
+import { storedPredecessors, storePredecessors, succeededAt } from './predecessors.js';
 
 /** What a committed ConfChange asks for. */
 export type MembershipChange =
@@ -74,6 +75,13 @@ export class Membership {
 
   isRemoved(id: MemberId): boolean {
     return this.removed.has(id);
+  }
+
+  /** Whether it was in a cluster that this one was recovered from, and that had this member's address. */
+  succeeds(id: MemberId): boolean {
+    if (!this.isRemoved(id)) return false;
+    const succeeded = succeededAt(this.local()?.peerUrls ?? [], storedPredecessors(this.store));
+    return succeeded.some((one) => one.id === id);
   }
 
   /** Whether it removed itself to be replaced. Undefined unless this state has applied the removal. */
@@ -154,12 +162,14 @@ export class Membership {
 
   /** Corrects the tables. Unlike `apply`, this is not the effect of a log entry. */
   replaceMembers(members: readonly MemberRecord[], removedIds: readonly MemberId[]): void {
+    const kept = storedPredecessors(this.store).filter(({ id }) => removedIds.includes(id));
     for (const id of this.byId.keys()) this.store.delete('members', hex(id));
     for (const id of this.removed) this.store.delete('members_removed', hex(id));
     this.byId.clear();
     this.removed.clear();
     this.isLearner = false;
     for (const id of removedIds) this.apply({ kind: 'remove', id });
+    storePredecessors(this.store, kept);
     for (const member of members) this.save(member);
   }
 
@@ -226,7 +236,7 @@ export class Membership {
 
   private load(): void {
     for (const member of storedMembers(this.store)) this.remember(member);
-    // The key is the id in hex; the value, `removed`, says nothing.
+    // The key is the id in hex; only predecessors.ts reads the value.
     this.store.scan('members_removed', '', undefined, (key) => {
       this.removed.add(BigInt(`0x${key}`));
       return true;

@@ -5,6 +5,7 @@ import { accountOf } from './cluster-settings.js';
 import type { JoinOptions, MemberOptions, ReadReplicaOptions } from './member-options.js';
 import type { OptionReader } from './option-reader.js';
 import { SCALING_OPTIONS } from './options-scaling.js';
+import { JOIN_ADVICE } from '../client/admin/doctor/wording.js';
 
 /** In election timeouts. A smaller limit would disconnect clients during every election. */
 const LAG_DEFAULT = 5;
@@ -29,7 +30,8 @@ function joinError(read: OptionReader): string | undefined {
   const conflict = (
     ['initial-cluster', 'discovery', 'discovery-srv', 'discovery-endpoints'] as const
   ).find((name) => read.isGiven(name) && read.text(name) !== '');
-  if (conflict !== undefined) return `--join cannot be combined with --${conflict}`;
+  if (conflict !== undefined)
+    return `--join cannot be combined with --${conflict}; to join without a change to the configuration, leave out --join, and first ${JOIN_ADVICE}`;
   if (read.boolean('force-new-cluster'))
     return '--join cannot be combined with --force-new-cluster; to join, remove --force-new-cluster';
   const invalid = read.list('join').find((text) => parseEndpoint(text, undefined) === undefined);

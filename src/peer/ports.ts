@@ -69,8 +69,10 @@ export interface PeerHost {
   reportExit?(id: MemberId): void;
   /** Was it a member once? Then it may never be one again. */
   isRemoved(id: MemberId): boolean;
-  /** The others say that this member is none of them any more. */
-  onRemoved(from?: MemberId): void;
+  /** Whether a recovery has put this member in the place of that one's cluster. */
+  succeeds?(id: MemberId): boolean;
+  /** The others say that this member is none of them any more. `successorUrl`: a recovered cluster says so. */
+  onRemoved(from?: MemberId, successorUrl?: string): void;
   /** The value of HISTORY_HEADER. */
   greeting?(): string | undefined;
   /** Receives that of a peer, before anything else of its request or stream. False refuses those. */
@@ -134,3 +136,6 @@ export type AskPeer = (
   question: PeerQuestion,
   done: (answer: PeerAnswer | undefined, reason?: string) => void,
 ) => { cancel(): void };
+
+/** The body of the 410 with which a recovered cluster stops a member of the old one. */
+export const RECOVERED = 'the cluster was recovered without this member';

@@ -31,7 +31,13 @@ import { readMessage } from './message-frames.js';
 import { countSnapshot } from './metrics.js';
 import { advertisedUrlsOf, processOf } from './peer-process.js';
 import { isPeerUrl } from './peer-url.js';
-import { HISTORY_HEADER, OTHER_HISTORY, SECOND_PROCESS, type SnapshotTarget } from './ports.js';
+import {
+  HISTORY_HEADER,
+  OTHER_HISTORY,
+  RECOVERED,
+  SECOND_PROCESS,
+  type SnapshotTarget,
+} from './ports.js';
 import { SNAPSHOTS_HEADER } from './prober.js';
 import { logRejectedRequest } from './rejection-log.js';
 import { type Refusal, SnapshotIntake } from './snapshot-intake.js';
@@ -218,7 +224,7 @@ export class RaftHandler {
     if (isTooOld || isTooNew) return { status: 412, words: 'incompatible version' };
     const { host } = this.local;
     if (exchange.header('x-etcd-cluster-id') !== hex(host.clusterId))
-      return { status: 412, words: 'cluster ID mismatch' };
+      return this.isFromPredecessor(exchange) ? SUPERSEDED : OTHER_CLUSTER;
     const from = parseId(exchange.header('x-server-from') ?? '');
     if (from === undefined || host.isRemoved(from)) return undefined;
     const sender = this.transport.peer(from)?.identify(exchange);
@@ -229,6 +235,12 @@ export class RaftHandler {
     // The host reports a conflict with the member itself.
     if (!host.blocks?.(from)) logRejectedRequest(this.local, exchange, OTHER_HISTORY);
     return FOREIGN;
+  }
+
+  /** The source of the recovery may be older than either of the two members. */
+  private isFromPredecessor(exchange: HttpExchange): boolean {
+    const ids = ['x-server-from', 'x-raft-to'].map((name) => parseId(exchange.header(name) ?? ''));
+    return ids.some((id) => id !== undefined && this.local.host.succeeds?.(id));
   }
 
   /** A member that we do not know yet can be answered nevertheless. */
@@ -243,6 +255,8 @@ export class RaftHandler {
   }
 }
 
+const OTHER_CLUSTER: Refusal = { status: 412, words: 'cluster ID mismatch' };
+const SUPERSEDED: Refusal = { status: 410, words: RECOVERED };
 const FOREIGN: Refusal = { status: 412, words: OTHER_HISTORY };
 const COPY: Refusal = { status: 412, words: SECOND_PROCESS };
 const UNVERIFIED: Refusal = { status: 503, words: 'the peer URL of the sender is being dialed' };

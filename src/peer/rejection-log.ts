@@ -7,7 +7,7 @@ import { SERVER_VERSION, versionText } from '../base/version.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { hostAndPort } from '../wire/ip-address.js';
 import { type LocalMember, MIN_CLUSTER_VERSION } from './local-member.js';
-import { OTHER_HISTORY, SECOND_PROCESS } from './ports.js';
+import { OTHER_HISTORY, RECOVERED, SECOND_PROCESS } from './ports.js';
 
 export interface Rejection {
   readonly request: 'stream' | 'post';
@@ -17,6 +17,10 @@ export interface Rejection {
   readonly body: string;
   readonly clusterId: string | undefined;
 }
+
+/** Both sides log it, because an old member may be Go etcd. */
+export const RECOVERED_HINT =
+  'The old member keeps its data, which may have writes that the recovered cluster lacks. To add it to the recovered cluster, run "etcdctl member join" on its data directory. If the recovery was a mistake, stop all recovered members, start the old ones, and run that command on the recovered ones instead';
 
 const FIELD_LENGTH_MAX = 256;
 /** The peer is still starting. */
@@ -34,6 +38,7 @@ const RECEIVER_MESSAGES = new Map([
   ['error reading raft message', 'failed to read Raft message'],
   ['error unmarshalling raft message', 'failed to unmarshal Raft message'],
   [OTHER_HISTORY, "rejected a second process that has a connected member's ID and another history"],
+  [RECOVERED, 'stopped a member of the cluster from before the recovery'],
   [SECOND_PROCESS, "rejected a second process that has a member's ID"],
 ]);
 
@@ -73,6 +78,7 @@ export function logRejectedRequest(local: LocalMember, exchange: HttpExchange, b
     }),
     path: exchange.path.slice(0, FIELD_LENGTH_MAX),
     error: body,
+    ...(body === RECOVERED && { hint: RECOVERED_HINT }),
   }));
 }
 

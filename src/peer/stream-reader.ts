@@ -22,7 +22,7 @@ import type { PeerFigures } from './metrics.js';
 import type { PeerProcess } from './peer-process.js';
 import type { PeerStatus } from './peer-status.js';
 import { placeOf, type UrlPicker } from './peer-url.js';
-import { HISTORY_HEADER, OTHER_HISTORY } from './ports.js';
+import { HISTORY_HEADER, OTHER_HISTORY, RECOVERED } from './ports.js';
 import { logRejection } from './rejection-log.js';
 import type { FrameReader, StreamKind } from './stream-kinds.js';
 
@@ -247,7 +247,8 @@ class Dialled implements HttpStreamEvents {
         clusterId,
       });
     }
-    if (this.status === GONE && !this.isOver) this.local.host.onRemoved(remote.id);
+    if (this.status === GONE && !this.isOver)
+      this.local.host.onRemoved(remote.id, body.trim() === RECOVERED ? url : undefined);
     const state = status === 0 && REFUSALS.includes(error?.code ?? '') ? 'refused' : 'closed';
     this.end(this.status === 200 || error !== undefined ? error?.message : this.refused(), state);
   }

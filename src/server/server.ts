@@ -631,7 +631,7 @@ export class Server {
       },
       onLeader: (lead) => this.onLeadership(lead),
       onReadState: (context, index) => this.requests.reads.onReadState(context, index),
-      onRemoved: () => this.ownRemoval.onTold(),
+      onRemoved: (successorUrl) => this.ownRemoval.onTold(successorUrl),
       onFatal: (error) => this.fail(error),
     });
   }
@@ -658,9 +658,10 @@ export class Server {
     const { log, onRemoved } = this.ports;
     log.warn('server error', {
       error: 'the member has been permanently removed from the cluster',
-      hint: 'move its data directory and any --wal-dir aside before it runs as a new member; after --force-new-cluster on another member, it may have writes that the cluster lacks',
+      hint: this.ownRemoval.hint(),
     });
-    log.warn('data-dir used by this member must be removed');
+    if (this.ownRemoval.successorUrl === undefined)
+      log.warn('data-dir used by this member must be removed');
     // Nobody tells it any more what became of requests, that for its removal among them.
     this.requests.stop();
     this.administration.members.stop();

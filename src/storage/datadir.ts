@@ -13,7 +13,7 @@
 
 import type { Logger } from '../base/log.js';
 import { type Disk, DiskError } from '../host/host.js';
-import { isUnused, listContents } from './volume-entries.js';
+import { isUnused, listContents, SWAP_STAGING_NAME } from './volume-entries.js';
 import { hex16, parseSegmentName } from './wal/wal-segments.js';
 
 export interface MemberEntry {
@@ -75,6 +75,16 @@ export const MEMBER_ENTRIES = {
     purpose: 'The files that a repair has replaced',
     writer: '`--auto-repair`',
     damage: 'Nothing; only `etcdutl salvage` and `recover` read it.',
+  },
+  swap: {
+    purpose: 'The progress of a recovery in place or a join, until the new member serves',
+    writer: '`recover --in-place` and `member join`',
+    damage: 'A damaged one refuses the start.',
+  },
+  'replaced-TIME': {
+    purpose: 'The files from before a recovery in place or a join',
+    writer: '`recover --in-place` and `member join`',
+    damage: 'Nothing; only `etcdutl` reads it.',
   },
   // Last, so that it guards what an interrupted repair has left.
   'start-refused': {
@@ -157,13 +167,16 @@ function kindOf(disk: Disk, paths: DataDirPaths): DataDirFacts['kind'] {
 }
 
 /** Is there a segment in the directory? */
-function holdsWal(disk: Disk, walDir: string): boolean {
+export function holdsWal(disk: Disk, walDir: string): boolean {
   if (!isDirectory(disk, walDir)) return false;
   return disk.list(walDir).some((name) => parseSegmentName(name) !== undefined);
 }
 
 /** The subdirectory of an existing WAL directory in which a new log is prepared. */
 export const WAL_STAGING_NAME = 'wal.tmp';
+
+/** An empty file in the WAL directory during a swap. Go etcd takes it for a log, and fails to start. */
+export const WAL_GUARD_NAME = 'unfinished.wal';
 
 /** Whether a log may be created here. What an interrupted attempt has left does not count. */
 export function isFreeForWal(disk: Disk, walDir: string): boolean {
@@ -179,6 +192,10 @@ export function prepareDataDir(disk: Disk, paths: DataDirPaths, logger: Logger):
     directories.push(paths.walDir);
   }
   for (const directory of directories) makeNameDurable(disk, directory);
+  for (const directory of [paths.snapDir, paths.walDir]) {
+    const staged = `${directory}/${SWAP_STAGING_NAME}`;
+    if (disk.stat(staged) !== undefined) disk.removeTreeNow(staged);
+  }
   for (const name of disk.list(paths.snapDir)) {
     if (!isLeftover(name)) continue;
     const path = `${paths.snapDir}/${name}`;

@@ -3,6 +3,7 @@
 import { fromUtf8, utf8 } from '../base/bytes.js';
 import type { Disk } from '../host/host.js';
 import { parentOf } from './datadir.js';
+import { crc32c } from '../base/crc32c.js';
 
 const BYTES_MAX = 65_536;
 
@@ -41,4 +42,17 @@ export function writeMarkerFile(disk: Disk, path: string, text: string): void {
   } finally {
     file.close();
   }
+}
+
+/** A line of JSON, and a line with its CRC. */
+export function writeCheckedJson(disk: Disk, path: string, value: object): void {
+  const json = JSON.stringify(value);
+  replaceSmallFile(disk, path, `${json}\n${crc32c(0, utf8(json))}\n`);
+}
+
+/** Undefined if the file is missing. */
+export function readCheckedJson<Value>(disk: Disk, path: string): Value | 'damaged' | undefined {
+  if (disk.stat(path) === undefined) return undefined;
+  const [json, crc] = readSmallFile(disk, path).split('\n');
+  return json !== '' && crc === String(crc32c(0, utf8(json))) ? JSON.parse(json) : 'damaged';
 }

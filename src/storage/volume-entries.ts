@@ -21,12 +21,18 @@ const VOLUME_ENTRIES = new Set([
   '.keep',
 ]);
 
-/** Where a repair keeps damaged files that cannot leave their volume. */
-const QUARANTINE = /^damaged-\d$/;
+/** Where a repair or a swap keeps old files that cannot leave their volume. */
+export const QUARANTINE = /^(damaged-\d|replaced-\d+T\d+Z)$/;
+/** Where a swap prepares the new files, in the directories of the database and of the WAL. */
+export const SWAP_STAGING_NAME = 'staged.tmp';
 
 /** The names in a directory, without those entries. */
 export function listContents(disk: Disk, directory: string): string[] {
-  return disk.list(directory).filter((name) => !VOLUME_ENTRIES.has(name) && !QUARANTINE.test(name));
+  return disk
+    .list(directory)
+    .filter(
+      (name) => !VOLUME_ENTRIES.has(name) && !QUARANTINE.test(name) && name !== SWAP_STAGING_NAME,
+    );
 }
 
 /** Whether the path is missing, or a directory with no contents except the `allowed` names. */

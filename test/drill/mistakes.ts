@@ -89,6 +89,10 @@ function isProgram(action: Action): action is Start | Command {
   return action.kind === 'start' || 'args' in action;
 }
 
+function isLocalCommand(action: Action): action is Command {
+  return action.kind === 'etcdutl' || action.kind === 'join';
+}
+
 function usesDisk(action: Action): action is Start | Command {
   if (action.kind === 'etcdctl') return Array.isArray(action.args) && action.args[1] === 'save';
   return isProgram(action) && (action.kind !== 'start' || action.host.release === 'current');
@@ -174,15 +178,15 @@ function walDirForgotten(situation: Situation): Commands {
   if (!world.has('wal-dir')) return undefined;
   const namesWal = (action: Action): action is Action =>
     action.kind === 'move-aside' ||
-    (action.kind === 'etcdutl' && now(action.args).includes('--wal-dir'));
+    (isLocalCommand(action) && now(action.args).includes('--wal-dir'));
   return change(situation, namesWal, (action) => {
     const { host } = action;
-    if (action.kind !== 'etcdutl') {
+    if (!isLocalCommand(action)) {
       world.correction = [action];
       return [mark({ kind: 'move-aside', host, keepsWal: true })];
     }
     const args = now(action.args).filter((word) => word !== '--wal-dir' && word !== host.walDir);
-    if (args[1] === 'restore' || args[0] === 'recover')
+    if (args[1] === 'restore' || (args[0] === 'recover' && !args.includes('--in-place')))
       world.correction = [moveAside(host), action];
     // A refusal that names the flag makes the operator add it.
     const attempts = [args];
@@ -193,7 +197,7 @@ function walDirForgotten(situation: Situation): Commands {
 /** A server that ran as root is later started by its unit again. */
 function asRoot(situation: Situation): Commands {
   const isLocal = (action: Action): action is Start | Command =>
-    action.kind === 'start' || action.kind === 'etcdutl';
+    action.kind === 'start' || isLocalCommand(action);
   return change(situation, isLocal, (action) => [
     situation.mark({ ...action, asRoot: true }),
     ...(action.kind === 'start' ? restart(action.host, { isBackground: action.isBackground }) : []),

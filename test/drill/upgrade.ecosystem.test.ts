@@ -7,6 +7,12 @@ import { requireTool } from '../harness/required-tools.js';
 import type { Plan } from './plan.js';
 import { runPlan } from './run.js';
 import { virtualSite } from './sites/virtual/virtual-site.js';
+import {
+  bootOldMembersAtEveryStep,
+  lostCluster,
+  recoverLine,
+  rejoin,
+} from './stories/recoveries.js';
 import { play } from './stories/stage.js';
 
 test('an upgrade from the previous release and a rollback keep the rules', {
@@ -42,4 +48,29 @@ test('a replica stays with a voter of the previous release beside a copy of that
     await replica.run('etcdctl put key acknowledged');
     assert.equal(await voter.get('key'), 'acknowledged');
   });
+});
+
+test('old members of the previous release boot at every step of a recovery', {
+  skip: requireTool('the git history', previousRelease() !== undefined),
+}, async () => {
+  await play(await virtualSite(1), (stage) => bootOldMembersAtEveryStep(stage, 'previous'));
+});
+
+test('each release starts on what the other has recovered, and the cluster grows', {
+  skip: requireTool('the git history', previousRelease() !== undefined),
+}, async () => {
+  for (const [writer, release] of [
+    ['previous', 'current'],
+    ['current', 'previous'],
+  ] as const) {
+    await play(await virtualSite(1), async (stage) => {
+      const [a, b] = await lostCluster(stage);
+      a.machine.move('data', 'old');
+      await a.run(recoverLine(a, 'old'), { release: writer });
+      a.how = { release };
+      await stage.start([a]);
+      await rejoin(b, a);
+      assert.equal(await b.get('late'), 'on-two');
+    });
+  }
 });

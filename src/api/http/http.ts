@@ -31,10 +31,11 @@ import { addGateway, CONSOLE_PREFIX } from '../gateway/gateway.js';
 import { answerDowngradeEnabled, answerHash } from './peer-checks.js';
 import { answerLeaseQuestion } from './peer-leases.js';
 import { MetricsPage } from './metrics-page.js';
-import { answerPromotion, clusterHeader, membersJson } from './peer-members.js';
+import { answerPromotion, clusterHeader } from './peer-members.js';
 import { answerRepair } from './peer-repair.js';
 import { type ProbePorts, Probes } from './probes.js';
 import type { ConsoleServer, PeerServer, StatusView } from '../server-views.js';
+import { membersJson } from '../../cluster/member-record.js';
 
 const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 const V2_IS_OFF = '404 page not found\nThe v2 API is off; start etcd with --enable-v2.\n';

@@ -5,7 +5,7 @@
 import { utf8 } from '../../base/bytes.js';
 import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { hex, type MemberId } from '../../base/units.js';
-import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
+import { membersJson } from '../../cluster/member-record.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import type { AuditLog } from '../grpc/audit/audit-log.js';
 import { NO_SNIFF, plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
@@ -59,11 +59,6 @@ function promote(server: ClusterServer, request: UserRequest, id: MemberId): voi
     }
   });
   request.onClose(() => promotion.cancel());
-}
-
-/** All members, as GET /members gives them too. */
-export function membersJson(members: readonly MemberRecord[]): string {
-  return `[${members.map(memberJson).join(',')}]\n`;
 }
 
 export function clusterHeader(server: MemberView): HttpHeader {

@@ -12,7 +12,8 @@ import {
   WHOLE_HEADER,
 } from '../../server/repair/protocol.js';
 import type { PeerServer } from '../server-views.js';
-import { clusterHeader, membersJson } from './peer-members.js';
+import { clusterHeader } from './peer-members.js';
+import { membersJson } from '../../cluster/member-record.js';
 
 export function answerRepair(server: PeerServer, exchange: HttpExchange): void {
   exchange.readBody(PEER_QUESTION_BYTES_MAX, (body) => {

@@ -13,6 +13,7 @@ import { alarmName } from './probes.js';
 import { declareZeros } from './zero-metrics.js';
 import type { MetricsView } from '../server-views.js';
 import { sampleTenants } from '../tenants/gauges.js';
+import { LEARNER_LIMIT_METRIC } from '../../cluster/capacity.js';
 
 export function sampleState(registry: Registry, server: MetricsView): void {
   sampleTenants(server);
@@ -58,6 +59,12 @@ function sampleMember(registry: Registry, server: MetricsView): void {
     'etcd_server_is_learner',
     'Whether or not this member is a learner. 1 if is, 0 otherwise.',
     () => Number(server.state.membership.isLocalLearner()),
+  );
+  registry.diagnostic.sampled(
+    'gauge',
+    LEARNER_LIMIT_METRIC,
+    'The value of --max-learners, which a joining member checks.',
+    () => server.options.learnersMax,
   );
   const { replica } = server;
   if (replica !== undefined) {

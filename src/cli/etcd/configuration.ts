@@ -1,7 +1,7 @@
 // Everything that a server is told before it starts: the command line, then the environment or a
 // configuration file, then the question whether it all fits together.
 //
-// With a configuration file the file alone counts: flags are only read for mistakes. What is wrong
+// With a configuration file the file alone counts, except for data-options.ts. What is wrong
 // is told as etcd tells it, in its order: exit code 2 and the usage for a misused command line, 1
 // and lines of the log for everything else. Nothing is made or changed on the way.
 // Source: etcd server/etcdmain/{config,etcd}.go.
@@ -27,6 +27,7 @@ import { strayWarning, withoutStrayCharacters } from '../command/stray-character
 import { certsDirDefaults } from '../../config/certs-dir-settings.js';
 import { OPTIONS } from '../../config/options.js';
 import { type AuditSettings, auditSettings } from '../log/audit-file.js';
+import { dataOptionsBeside, decidesAboutData } from './data-options.js';
 
 export interface Surroundings {
   /** The program first. */
@@ -125,11 +126,14 @@ async function fromFile(
     return { kind: 'end', exitCode: 1 };
   }
   const beside = [...flags].filter(([name]) => BESIDE_FILE.includes(name));
-  const values = new Map([...config.values, ...beside]);
+  const added = dataOptionsBeside({ path, values: config.values }, flags, around.environment);
+  const fromVariables = optionsFromVariables(flags, around.environment);
+  if (typeof added === 'string')
+    return refuse(around, early, withVariableAdvice(added, fromVariables));
+  const values = new Map([...config.values, ...beside, ...added]);
   const wantsTls = flags.has('certs-dir') || around.environment[variableOf('certs-dir')];
   if (wantsTls && !values.has('certs-dir')) {
     const error = `--certs-dir and ETCD_CERTS_DIR have no effect beside a configuration file; set certs-dir in ${path}`;
-    const fromVariables = optionsFromVariables(flags, around.environment);
     return refuse(around, early, withVariableAdvice(error, fromVariables));
   }
   const loaded = (log: Logger): void => {
@@ -137,6 +141,8 @@ async function fromFile(
       'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided',
       { path },
     );
+    if (added.size > 0)
+      log.info('using these options beside the configuration file', { options: [...added.keys()] });
     const ignored = ignoredBesideFile(flags, around.environment);
     if (ignored.length > 0) {
       const warning = `ignoring ${ignored.join(', ')} beside the configuration file; move each setting into the file, or remove it`;
@@ -149,12 +155,15 @@ async function fromFile(
       if (hint !== undefined) log.warn(hint, { key });
     }
   };
-  return decide(around, early, new OptionReader(values, true), { loaded });
+  return decide(around, early, new OptionReader(values, true), {
+    loaded,
+    fromVariables: fromVariables.filter(decidesAboutData),
+  });
 }
 
 function ignoredBesideFile(flags: ReadonlyMap<string, string>, variables: Variables): string[] {
   const names = OPTIONS.map(({ name }) => name).filter(
-    (name) => name !== 'config-file' && name !== 'version',
+    (name) => name !== 'config-file' && name !== 'version' && !decidesAboutData(name),
   );
   return [
     ...names

@@ -2,7 +2,7 @@
 
 import type { CommandRow } from '../command/command-row.js';
 import { flag } from '../command/flag-row.js';
-import { KEY_FILE, TIMELINE } from './backup-rows.js';
+import { POINT_FLAGS } from './backup-rows.js';
 import type { Call } from './call.js';
 
 const DIRECTORY_FLAGS = [
@@ -23,19 +23,32 @@ export const RECOVER: CommandRow<Call> = {
   summary: 'Finds the source that loses least, and writes a new cluster from it',
   examples: [
     '  etcdutl recover m1.etcd m2.etcd backup.db file:///var/backups/etcd',
+    '  etcdutl recover --in-place /var/lib/etcd',
     '  etcdutl recover m1.etcd --data-dir new.etcd --name m1 --initial-advertise-peer-urls http://10.0.0.1:2380',
   ].join('\n'),
   flags: [
-    flag('data-dir', 'string', 'Data directory of the new member; without it, nothing is written'),
+    flag(
+      'in-place',
+      'bool',
+      'Replace the member in --data-dir or in the first source, and keep its old files in member/replaced-TIME',
+    ),
+    flag(
+      'data-dir',
+      'string',
+      'Data directory of the new member; without it or --in-place, nothing is written',
+    ),
     flag(
       'wal-dir',
       'string',
       'WAL directory of the new member; for a source, use DATA_DIR,WAL_DIR',
     ),
-    flag('name', 'string', 'Name of the new member'),
-    flag('initial-advertise-peer-urls', 'string', 'Peer URLs of the new member'),
-    TIMELINE,
-    KEY_FILE,
+    flag('name', 'string', "Name of the new member; with --in-place, the default is the old one's"),
+    flag(
+      'initial-advertise-peer-urls',
+      'string',
+      "Peer URLs of the new member; with --in-place, the default is the old one's",
+    ),
+    ...POINT_FLAGS,
     ALLOW_AUTH_OFF,
   ],
   load: async () => (await import('./recover.js')).recover,

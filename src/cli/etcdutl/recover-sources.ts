@@ -8,16 +8,22 @@ import { readArchive } from '../../restore/recover/archive-source.js';
 import type { AnySource } from '../../restore/recover/recovered-database.js';
 import { readDirectory, readSnapshot } from '../../restore/recover/stored-source.js';
 import type { OnProgress } from '../../restore/salvage/damage.js';
-import { type DataDirPaths, dataDirPaths, memberPaths } from '../../storage/datadir.js';
+import { type DataDirPaths, dataDirPaths, holdsWal, memberPaths } from '../../storage/datadir.js';
 import { Failure } from '../command/failure.js';
-import { openArchive, warnOfReplaced } from './backup-source.js';
+import { goalOf, openArchive, warnOfReplaced } from './backup-source.js';
 import type { Call } from './call.js';
 import { fileWords, newHost, openForReading } from './database-file.js';
 import { openUnpacked } from './packed/packed-snapshot.js';
 import type { StepProgress } from './step-progress.js';
+import { namesBelow } from '../../host/node/node-paths.js';
+import type { InPlaceTarget } from './in-place-target.js';
 
 export function isArchiveUrl(name: string): boolean {
   return /^[a-z][a-z0-9]+:\/\//i.test(name);
+}
+
+export function isSamePath(one: string, other: string): boolean {
+  return namesBelow(one, other)?.length === 0;
 }
 
 /** A second lock on one file would wait for the first. */
@@ -40,9 +46,12 @@ export class SourceReader {
   private readonly host: Host = newHost();
   private readonly call: Call;
   private readonly progress: StepProgress;
+  private readonly target: InPlaceTarget | undefined;
   private readonly opened: { close(): void }[] = [];
 
-  constructor(call: Call, progress: StepProgress) {
+  /** `target` already holds the lock of its database. */
+  constructor(call: Call, progress: StepProgress, target: InPlaceTarget | undefined) {
+    this.target = target;
     this.call = call;
     this.progress = progress;
   }
@@ -61,7 +70,18 @@ export class SourceReader {
   }
 
   close(): void {
-    for (const each of this.opened) each.close();
+    for (const each of this.opened.splice(0)) each.close();
+    this.target?.close();
+  }
+
+  includesTarget(): boolean {
+    const stored = this.call.operands.filter((name) => !isArchiveUrl(name));
+    return stored.some((name) => this.targetAt(pathsOfSource(this.host.disk, name).dbPath));
+  }
+
+  private targetAt(dbPath: string): InPlaceTarget | undefined {
+    const { target } = this;
+    return target && isSamePath(target.paths.dbPath, dbPath) ? target : undefined;
   }
 
   private async archive(url: string): Promise<AnySource> {
@@ -70,25 +90,28 @@ export class SourceReader {
     const archive: Archive = openArchive(call, url, display);
     this.opened.push(archive.store);
     const histories = await readHistories(archive, call.flags.text('timeline'));
-    const source = await readArchive(archive, histories);
-    warnOfReplaced(archive, histories, source.range);
+    const goal = goalOf(call);
+    const source = await readArchive(archive, histories, goal);
+    if (Object.keys(goal).length === 0) warnOfReplaced(archive, histories, source.range);
     return source;
   }
 
   private async stored(name: string, progress: OnProgress): Promise<AnySource> {
     const { host } = this;
-    const paths = pathsOfSource(host.disk, name);
+    const named = pathsOfSource(host.disk, name);
+    const target = this.targetAt(named.dbPath);
+    // --wal-dir also applies to the old files of the target.
+    const paths = target && named.walDir === `${named.memberDir}/wal` ? target.paths : named;
     const { dataDir, dbPath, walDir } = paths;
     if (host.disk.stat(dataDir) === undefined) throw new BackupError('no such file or directory');
-    const database = host.disk.stat(dbPath) && (await this.lock(dbPath));
+    const database = target?.database ?? (host.disk.stat(dbPath) && (await this.lock(dbPath)));
     const directory = { host, paths, database, progress };
     if (database !== undefined && dbPath === dataDir)
       return readSnapshot(name, {
         ...directory,
         database: await this.unpacked(database, progress),
       });
-    const segments = host.disk.stat(walDir) ? host.disk.list(walDir) : [];
-    if (segments.some((each) => each.endsWith('.wal'))) return readDirectory(name, directory);
+    if (holdsWal(host.disk, walDir)) return readDirectory(name, directory);
     throw new BackupError(
       database === undefined
         ? 'it has no member/snap/db and no WAL; pass a data directory, a snapshot file, or a backup as a file:// or s3:// URL'
@@ -97,7 +120,7 @@ export class SourceReader {
   }
 
   private async unpacked(file: DiskFile, progress: OnProgress): Promise<DiskFile> {
-    const dataDir = this.call.flags.text('data-dir');
+    const dataDir = this.target?.paths.dataDir ?? this.call.flags.text('data-dir');
     const unpacked = await openUnpacked(this.host, file, { dataDir, progress });
     if (unpacked !== undefined) this.opened.push(unpacked);
     return unpacked ?? file;

@@ -7,21 +7,36 @@ import { momentText } from '../../restore/history.js';
 import { doubtAbout } from '../../restore/recover/ranking.js';
 import type { AnySource, Recovered } from '../../restore/recover/recovered-database.js';
 import { findingLines } from './salvage.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
 
 export interface NewCluster {
   readonly founding: Founding;
-  readonly dataDir: string;
-  /** Empty for the default. */
-  readonly walDir: string;
   readonly revision: number;
   readonly backup: keyof typeof BACKUP_ADVICE;
   readonly alarmCount: number;
+  readonly isClone: boolean;
 }
+
+interface Place {
+  readonly dataDir: string;
+  /** Empty for the default. */
+  readonly walDir: string;
+  /** For --in-place: the lines about the old files. */
+  readonly kept?: readonly string[];
+}
+
+const JOIN_STEP = [
+  '2. On each other member, stop etcd, run this command, and start etcd:',
+  '     etcdctl member join --endpoints CLIENT_URL_OF_THIS_MEMBER --data-dir DATA_DIR',
+];
+export const NEXT_STEPS = ['1. Start the member as usual.', ...JOIN_STEP];
 
 const DAMAGE_LINES_MAX = 10;
 
 const BACKUP_ADVICE = {
   continues: 'The backup continues in the same archive, as a new timeline.',
+  competes:
+    'If the members have a --backup-url, they add a timeline to it. That archive was not a source, so a restore needs --timeline until you release the earlier ones with etcdutl backup release.',
   'no-archive':
     'If the members have a --backup-url, give them a new one: the old archive was not a source, and accepts no uploads from this cluster.',
   clone:
@@ -68,6 +83,8 @@ function positionText(source: AnySource): string {
 
 export function choiceLines(sources: readonly AnySource[], recovered: Recovered): string[] {
   const { plan, report, doubts } = recovered;
+  if (recovered.point !== undefined)
+    return ['', `recovers ${momentText(recovered.point)}, without any later write`];
   const { database, log } = plan;
   const choice = database === log ? log.name : `${database.name}, with the WAL of ${log.name}`;
   const others = sources.flatMap((source) => doubtAbout(log, source) ?? []);
@@ -85,9 +102,24 @@ export function choiceLines(sources: readonly AnySource[], recovered: Recovered)
 
 const AUTH_OFF = 'authentication: TURNED OFF; enable it before clients can reach the new cluster';
 
-export function startLines(cluster: NewCluster): string[] {
-  const { founding, dataDir, walDir, revision, backup, alarmCount } = cluster;
-  const [{ id, name, peerUrls }] = founding.members;
+export function startLines(cluster: NewCluster, place: Place): string[] {
+  const { founding, revision, backup, alarmCount, isClone } = cluster;
+  const { dataDir, kept } = place;
+  const [member] = founding.members;
+  return [
+    '',
+    `wrote ${dataDir}: cluster ${hex(founding.clusterId)}, member ${hex(member.id)}, revision ${revision}`,
+    ...(kept === undefined ? [] : [`Its peer URL is ${member.peerUrls.join()}`, ...kept]),
+    '',
+    ...(kept === undefined ? [...startStep(member, place), ...JOIN_STEP] : NEXT_STEPS),
+    '',
+    ...(alarmCount > 0 ? [ALARMS] : []),
+    BACKUP_ADVICE[backup],
+    isClone ? CLONE : SUCCESSOR,
+  ];
+}
+
+function startStep({ name, peerUrls }: MemberRecord, { dataDir, walDir }: Place): string[] {
   const flags = [
     `--name ${shellWord(name)}`,
     `--data-dir ${shellWord(dataDir)}`,
@@ -95,20 +127,15 @@ export function startLines(cluster: NewCluster): string[] {
     `--initial-advertise-peer-urls ${shellWord(peerUrls.join())}`,
   ];
   return [
-    '',
-    `wrote ${dataDir}: cluster ${hex(founding.clusterId)}, member ${hex(id)}, revision ${revision}`,
-    '',
-    "1. Give the directory to the server's user, and start the member. FLAGS are its other flags, without --read-replica:",
+    "1. Give the directory to the server's user, and start the member. FLAGS are its other flags:",
     `     etcd ${flags.join(' ')} FLAGS`,
-    '2. Start each other member on an empty data directory, with --join in place of --initial-cluster:',
-    '     etcd --join CLIENT_URL_OF_THIS_MEMBER FLAGS',
-    '   With authentication, add --join-user or --join-certs-dir. For Go etcd, use etcdctl member add.',
-    '',
-    ...(alarmCount > 0 ? [ALARMS] : []),
-    BACKUP_ADVICE[backup],
-    'Unless this is a clone, keep the old members stopped: a majority of them would serve the old data.',
   ];
 }
+
+const CLONE =
+  'No old member had this peer URL, so this member stops none of them. Unless it is a clone, keep them stopped: a majority of them would serve the old data.';
+const SUCCESSOR =
+  'Keep the old members stopped. One that reaches this member exits, unless this member runs Go etcd.';
 
 const ALARMS =
   "The old cluster's alarms may still be active. After step 1, run etcdctl alarm list and etcdctl alarm disarm.";

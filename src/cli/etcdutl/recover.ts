@@ -1,33 +1,47 @@
 // `recover`: ranks the sources, and writes a new one-member cluster from the one that loses least.
 
 import { join } from 'node:path';
+import { utf8 } from '../../base/bytes.js';
+import { crc32c } from '../../base/crc32c.js';
 import { WAL_SEGMENT_BYTES } from '../../base/limits.js';
 import { silentLogger } from '../../base/log.js';
+import { hex } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
-import { canonicalUrls, urlsComplaint } from '../../cluster/peer-urls.js';
+import { type Predecessor, succeededAt } from '../../cluster/predecessors.js';
 import type { Host } from '../../host/host.js';
-import { namesBelow } from '../../host/node/node-paths.js';
 import { BackupError } from '../../host/object-store.js';
+import { predecessorsOf } from '../../restore/in-place/stored-member.js';
 import { recordOrigin } from '../../restore/origin.js';
 import { type Plan, planRecovery } from '../../restore/recover/ranking.js';
 import {
   type AnySource,
   buildDatabase,
-  peerUrlsIn,
   type Recovered,
 } from '../../restore/recover/recovered-database.js';
 import { recoveredRevision } from '../../restore/recover/revision-floor.js';
 import { sampleAll } from '../../restore/recover/source.js';
+import type { DirectorySurvey } from '../../restore/salvage/directory-survey.js';
+import type { Succession } from '../../server/snapshots/snapshot-restoration.js';
 import { type Opened, revisionOf } from '../../server/state/open-database.js';
-import { isUnused } from '../../storage/volume-entries.js';
+import { writeOrigin } from '../../storage/archive/ancestry-file.js';
+import { checkVerdict } from '../../storage/verdict-file.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { requireFormat } from '../keys/key-text.js';
+import { goalOf } from './backup-source.js';
 import type { Call } from './call.js';
 import { diskWords, newMemberHost } from './database-file.js';
-import { distinctNames, isArchiveUrl, pathsOfSource, SourceReader } from './recover-sources.js';
-import { choiceLines, type NewCluster, sourceLines, startLines } from './recover-text.js';
+import type { InPlaceTarget } from './in-place-target.js';
+import { distinctNames, isArchiveUrl, SourceReader } from './recover-sources.js';
+import { inPlaceTargetOf, newIdentity, type Places, unusedPlaces } from './recover-target.js';
+import {
+  choiceLines,
+  type NewCluster,
+  NEXT_STEPS,
+  sourceLines,
+  startLines,
+} from './recover-text.js';
 import { findingLines, RESULTS } from './salvage.js';
-import { foundingFor, placesOf, restored } from './snapshot-restore.js';
+import { restored } from './snapshot-restore.js';
 import { StepProgress } from './step-progress.js';
 import { withTemporaryFolder } from './temporary-folder.js';
 
@@ -43,12 +57,16 @@ export async function recover(call: Call): Promise<void> {
     throw badArguments('each source must be a data directory, a snapshot file or a backup URL');
   if (distinctNames(operands).filter(isArchiveUrl).length > 1)
     throw badArguments('only one source can be a backup archive');
+  if (Object.keys(goalOf(call)).length > 0 && !operands.every(isArchiveUrl))
+    throw badArguments('--revision and --time need a backup URL as the only source');
+  const target = flags.boolean('in-place') ? inPlaceTargetOf(call) : undefined;
   const writes = [...TARGET_FLAGS, 'wal-dir'].some((name) => flags.isGiven(name));
-  if (writes && TARGET_FLAGS.some((name) => flags.text(name) === ''))
-    throw badArguments(`a new cluster needs ${TARGET_TEXT}`);
-  const recovery = new Recovery(call);
+  if (target === undefined && writes && TARGET_FLAGS.some((name) => flags.text(name) === ''))
+    throw badArguments(`a new cluster needs ${TARGET_TEXT}, or --in-place`);
+  const recovery = new Recovery(call, target);
   try {
-    await (writes ? recovery.write() : recovery.preview());
+    if (target !== undefined) await recovery.writeInPlace(target);
+    else await (writes ? recovery.writeApart() : recovery.preview());
   } catch (error) {
     throw error instanceof BackupError ? failure(diskWords(error.message)) : error;
   } finally {
@@ -73,11 +91,12 @@ class Recovery {
   private readonly reader: SourceReader;
   private readonly sources: AnySource[] = [];
 
-  constructor(call: Call) {
+  constructor(call: Call, target: InPlaceTarget | undefined) {
     this.call = call;
-    this.host = newMemberHost(call.flags.text('data-dir'), call.flags.text('wal-dir'));
+    this.host =
+      target?.host ?? newMemberHost(call.flags.text('data-dir'), call.flags.text('wal-dir'));
     this.progress = new StepProgress(call, 'recover');
-    this.reader = new SourceReader(call, this.progress);
+    this.reader = new SourceReader(call, this.progress, target);
   }
 
   close(): void {
@@ -88,19 +107,98 @@ class Recovery {
   async preview(): Promise<void> {
     const plans = await this.plan();
     const [plan] = plans;
-    if (plan.isIntact) this.print(choiceLines(this.sources, { plan, doubts: [] }));
+    const isPoint = Object.keys(goalOf(this.call)).length > 0;
+    if (plan.isIntact && !isPoint) this.print(choiceLines(this.sources, { plan, doubts: [] }));
     else await withTemporaryFolder('etcd-recover-', (path) => this.build(plans, join(path, 'db')));
-    this.print(['', `Nothing was written. To write a new cluster, add ${TARGET_TEXT}.`]);
+    this.print([
+      '',
+      `Nothing was written. To write a new cluster, add --in-place, or ${TARGET_TEXT}.`,
+    ]);
   }
 
-  async write(): Promise<void> {
+  async writeApart(): Promise<void> {
     const { host, call } = this;
-    const founding = this.newIdentity();
-    const places = this.checkedPlaces();
+    const founding = newIdentity(host, call);
+    const places = unusedPlaces(host.disk, call);
+    const cluster = await this.write(await this.plan(), founding, places);
+    this.print(
+      startLines(cluster, { dataDir: places.dataDir, walDir: call.flags.text('wal-dir') }),
+    );
+  }
+
+  async writeInPlace(target: InPlaceTarget): Promise<void> {
+    const { swap, paths } = target;
+    await target.open();
+    const old = target.survey(this.progress.report);
+    const argumentsCrc = crc32c(0, utf8(this.call.args.join('\0')));
+    if (this.reportsEarlierRun(target, old, argumentsCrc)) return;
+    const founding = newIdentity(this.host, this.call, target.member(old));
+    try {
+      target.prepare(0);
+      const places = { ...swap.staged, walInMember: undefined };
+      const cluster = await this.write(await this.plan(), founding, places, old);
+      target.requireSpace(0);
+      const record = swap.commit({ recovery: { argumentsCrc, hasLoss: this.hasLoss } }, () =>
+        this.close(),
+      );
+      const kept = target.keptLines(record);
+      if (kept.length > 0 && !this.reader.includesTarget())
+        kept.push('It was not a source, so it may have writes that the new cluster lacks.');
+      this.print(startLines(cluster, { ...paths, kept }));
+    } catch (error) {
+      const isFull = error instanceof Failure && /no space left/.test(error.message);
+      swap.abandon();
+      throw isFull ? target.spaceFailure(error.message) : error;
+    }
+  }
+
+  /** The directory is then no longer the source that the arguments mean. */
+  private reportsEarlierRun(
+    target: InPlaceTarget,
+    { log }: DirectorySurvey,
+    argumentsCrc: number,
+  ): boolean {
+    const { swap, paths } = target;
+    const record = swap.record();
+    const hasStarted = log.lastIndex > log.snapshotIndex || checkVerdict(this.host.disk, paths);
+    if (record?.recovery === undefined || hasStarted || !this.reader.includesTarget()) return false;
+    const state = `${paths.dataDir} is already recovered, and has not started yet`;
+    const kept = swap.keptDirectories(record).join();
+    if (record.recovery.argumentsCrc !== argumentsCrc) {
+      if (kept === '') return false;
+      throw failure(
+        `${state}. To recover it again, pass --data-dir ${paths.dataDir}, and its old data as the source: ${kept}`,
+      );
+    }
+    this.hasLoss = record.recovery.hasLoss;
+    const loss = `It has lost data, which this command reports: etcdutl recover ${kept}`;
+    this.print([
+      state,
+      ...target.keptLines(record),
+      ...(this.hasLoss ? [loss] : []),
+      '',
+      ...NEXT_STEPS,
+    ]);
+    return true;
+  }
+
+  /** `old` is the directory that the new one replaces. */
+  private async write(
+    plans: readonly Plan<AnySource>[],
+    founding: Founding,
+    places: Places,
+    old?: DirectorySurvey,
+  ): Promise<NewCluster> {
+    const { host } = this;
     const nowMs = (): number => Math.floor(host.clock.wallUs() / 1000);
     if (nowMs() < CLOCK_MS_MIN)
       throw failure('set the clock of this machine, because it determines the new revision');
-    const plans = await this.plan();
+    const isSuccessorOf = (members: readonly Predecessor[]): boolean =>
+      succeededAt(founding.members[0].peerUrls, members).length > 0;
+    const listed = this.sources.flatMap((one) =>
+      one.kind === 'archive' ? [] : predecessorsOf(one.survey),
+    );
+    const replaced = old === undefined ? [] : predecessorsOf(old);
     let backup: NewCluster['backup'] = 'no-archive';
     let revision = 0;
     let alarmCount = 0;
@@ -111,50 +209,24 @@ class Recovery {
       skipHashCheck: false,
       walSegmentBytes: WAL_SEGMENT_BYTES,
       bumpRevision: 0,
-      newRevision(opened: Opened): number {
+      succession(opened: Opened): Succession {
         opened.backend.scan('alarm', '', undefined, () => ++alarmCount > 0);
-        revision = recoveredRevision(revisionOf(opened), nowMs());
-        return revision;
+        revision = recoveredRevision(
+          Math.max(revisionOf(opened), plans[0].log.last.index),
+          nowMs(),
+        );
+        return { revision, predecessors: [...listed, ...replaced] };
       },
     };
     await restored(host, silentLogger, options, async (_host, memberDir) => {
-      const recovered = await this.build(plans, join(memberDir, 'snap', 'db'));
-      backup = this.linkArchive(recovered, founding, memberDir);
+      const { predecessors = [] } = await this.build(plans, join(memberDir, 'snap', 'db'));
+      listed.push(...predecessors);
+      const ownClusterId = isSuccessorOf(replaced) ? old?.log.clusterId : undefined;
+      backup = this.linkArchive(memberDir, isSuccessorOf(listed), ownClusterId);
       this.progress.report('writing the new cluster');
     });
-    const directories = { dataDir: places.dataDir, walDir: call.flags.text('wal-dir') };
-    this.print(startLines({ ...directories, founding, revision, backup, alarmCount }));
-  }
-
-  /** A random token gives IDs that no earlier cluster had. */
-  private newIdentity(): Founding {
-    const { flags } = this.call;
-    const name = flags.text('name');
-    const given = flags.text('initial-advertise-peer-urls').split(',');
-    const urls = canonicalUrls(given);
-    if (urls === undefined)
-      throw badArguments(`--initial-advertise-peer-urls: ${urlsComplaint(given)}`);
-    const random = new Uint8Array(16);
-    this.host.crypto.secureRandom(random);
-    const initialCluster = new Map([[name, urls]]);
-    return foundingFor(this.host, name, { initialCluster, token: random.join() });
-  }
-
-  private checkedPlaces(): ReturnType<typeof placesOf> {
-    const { disk } = this.host;
-    const places = placesOf(this.call.flags);
-    const { dataDir, walDir, walInData = '' } = places;
-    if (!isUnused(disk, dataDir, ['member.tmp', walInData]))
-      throw failure(
-        `--data-dir ${dataDir} is not empty; choose another one, or move it aside and pass its new path as a source`,
-      );
-    for (const name of this.call.operands.filter((each) => !isArchiveUrl(each))) {
-      const source = pathsOfSource(disk, name);
-      const read = [source.memberDir || source.dbPath, source.walDir].filter(Boolean);
-      if (read.some((path) => overlaps(path, dataDir) || overlaps(path, walDir)))
-        throw failure(`--data-dir and --wal-dir must be apart from the files of ${name}`);
-    }
-    return places;
+    const isClone = !isSuccessorOf([...listed, ...replaced]);
+    return { founding, revision, backup, alarmCount, isClone };
   }
 
   /** A source that cannot be read may be the best one. */
@@ -192,18 +264,25 @@ class Recovery {
     return recovered;
   }
 
-  /** A successor takes the address of an old member. A clone cannot, because that member still has it. */
+  /**
+   * A successor takes the address of an old member. A clone cannot, because that member still has it.
+   * `ownClusterId` is that of the member whose directory and address it takes.
+   */
   private linkArchive(
-    { peerUrls = [] }: Recovered,
-    { members: [member] }: Founding,
     memberDir: string,
+    isListed: boolean,
+    ownClusterId: bigint | undefined,
   ): NewCluster['backup'] {
+    const { disk } = this.host;
     const archive = this.sources.find((source) => source.kind === 'archive');
-    if (archive === undefined) return 'no-archive';
-    const oldUrls = [...peerUrls, ...this.sources.flatMap(peerUrlsIn)];
-    if (!member.peerUrls.some((url) => oldUrls.includes(url))) return 'clone';
-    recordOrigin(this.host.disk, memberDir, archive.histories, archive.range);
-    return 'continues';
+    const ownId = ownClusterId === undefined ? undefined : hex(ownClusterId);
+    if (archive !== undefined && (isListed || archive.clusterId === ownId)) {
+      recordOrigin(disk, memberDir, archive.histories, archive.range);
+      return 'continues';
+    }
+    if (ownId === undefined) return archive === undefined ? 'no-archive' : 'clone';
+    writeOrigin(disk, memberDir, ownId);
+    return 'competes';
   }
 
   private print(lines: readonly string[]): void {
@@ -211,8 +290,4 @@ class Recovery {
     for (const line of lines) this.call.out.line(line);
     this.call.out.flush();
   }
-}
-
-function overlaps(one: string, other: string): boolean {
-  return namesBelow(one, other) !== undefined || namesBelow(other, one) !== undefined;
 }

@@ -1,4 +1,4 @@
-// The entry point through which etcdctl runs etcdutl's snapshot commands. It is a separate bundle,
+// The entry point through which etcdctl runs the commands that need files of a member. It is a separate bundle,
 // so that other etcdctl commands do not load the storage engine.
 
 import { ExitCode, Failure } from '../command/failure.js';
@@ -7,6 +7,7 @@ import type { Call } from './call.js';
 import { fileWords } from './database-file.js';
 import { restore } from './snapshot-restore.js';
 import { status } from './snapshot-status.js';
+import { type JoinedCluster, joinDirectory } from './member-join.js';
 
 export function runSnapshotCommand(call: Call): Promise<Failure | undefined> {
   return orFailure(async () => {
@@ -17,6 +18,10 @@ export function runSnapshotCommand(call: Call): Promise<Failure | undefined> {
 
 export function runBackupRead(call: Call, request: KeysRequest): Promise<Failure | BackupKeys> {
   return orFailure(() => readBackupKeys(call, request));
+}
+
+export function runMemberJoin(call: Call, cluster: JoinedCluster): Promise<Failure | undefined> {
+  return orFailure(() => joinDirectory(call, cluster).then(() => undefined));
 }
 
 /** Returns a failure instead of throwing it, because each bundle has its own Failure class. */

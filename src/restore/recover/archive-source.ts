@@ -1,4 +1,4 @@
-// Reads the latest state of a backup archive as a source of a recovery. Problems throw BackupError.
+// Reads a backup archive as a source of a recovery. Problems throw BackupError.
 
 import { concatBytes } from '../../base/bytes.js';
 import { BackupError } from '../../host/object-store.js';
@@ -6,7 +6,7 @@ import type { Base } from '../../storage/archive/names.js';
 import { decodeStamp, entryCrc, type History } from '../../storage/bolt/history-stamp.js';
 import { type Archive, asProblem, readBase, readSegments } from '../archive-reader.js';
 import type { History as TimelineHistory, Range } from '../history.js';
-import { selectRange } from '../selection.js';
+import { type Goal, selectRange } from '../selection.js';
 import { type Source, samplesOfStamp } from './source.js';
 
 export interface ArchiveSource extends Source {
@@ -14,6 +14,8 @@ export interface ArchiveSource extends Source {
   readonly archive: Archive;
   readonly histories: readonly TimelineHistory[];
   readonly range: Range;
+  /** The other fields describe the end of the range, so a source with a goal cannot be compared. */
+  readonly goal: Goal;
 }
 
 /** More than one encrypted chunk. */
@@ -23,8 +25,9 @@ const META_BYTES = 1024;
 export async function readArchive(
   archive: Archive,
   histories: readonly TimelineHistory[],
+  goal: Goal,
 ): Promise<ArchiveSource> {
-  const range = selectRange(histories, {});
+  const range = selectRange(histories, goal);
   const { timeline, bases, segments } = range;
   const { keyProblem, missing = [] } = histories.find((one) => one.timeline === timeline) ?? {};
   if (keyProblem !== undefined) throw new BackupError(keyProblem);
@@ -43,7 +46,8 @@ export async function readArchive(
     }
   };
   const { index } = segments.at(-1) ?? base;
-  await sample([index]);
+  // Damage after an earlier point must not keep it from being recovered.
+  if (Object.keys(goal).length === 0) await sample([index]);
   const end = samples.get(index) ?? history.last ?? { term: 0, crc: 0 };
   const last = { index, term: end.term };
   return {
@@ -52,6 +56,7 @@ export async function readArchive(
     archive,
     histories,
     range,
+    goal,
     clusterId: timeline.clusterId,
     history: samples.has(index) ? { ...history, last: { ...last, crc: end.crc } } : history,
     last,

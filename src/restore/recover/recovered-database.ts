@@ -1,12 +1,16 @@
 // Builds the database of a recovery, by a salvage or one of the two restores.
 
-import { fromUtf8 } from '../../base/bytes.js';
 import { assert } from '../../base/assert.js';
-import { parseJson } from '../../base/loose-json.js';
+import {
+  asPredecessors,
+  type Predecessor,
+  storedPredecessors,
+} from '../../cluster/predecessors.js';
 import type { Host } from '../../host/host.js';
 import { BackupError } from '../../host/object-store.js';
 import { copySnapshot, hasChecksum } from '../../server/snapshots/snapshot-copy.js';
 import { asProblem } from '../archive-reader.js';
+import type { Moment } from '../history.js';
 import { rebuild } from '../replay.js';
 import type { DirectorySurvey } from '../salvage/directory-survey.js';
 import { applyEntries } from '../salvage/new-database.js';
@@ -22,8 +26,10 @@ export interface Recovered {
   /** Set if the database was salvaged. */
   readonly report?: SalvageReport;
   readonly doubts: readonly string[];
-  /** Of the members that an archive's base snapshot lists. */
-  readonly peerUrls?: readonly string[];
+  /** Those that an archive's base snapshot lists. */
+  readonly predecessors?: readonly Predecessor[];
+  /** Set for an archive with a goal. */
+  readonly point?: Moment | undefined;
 }
 
 /**
@@ -40,13 +46,6 @@ export async function buildDatabase(
   const result = await build(host, plan, options).catch(asProblem);
   const hasFailed = result instanceof BackupError || result.report?.result === 'incomplete';
   return hasFailed ? buildDatabase(host, others, options) : result;
-}
-
-/** The peer URLs of the members that a directory or a snapshot lists. */
-export function peerUrlsIn(source: AnySource): unknown[] {
-  if (source.kind === 'archive') return [];
-  const members = source.survey.newest.buckets.get('members')?.values() ?? [];
-  return [...members].flatMap((json) => parseJson(fromUtf8(json)).peerURLs);
 }
 
 async function build(
@@ -68,11 +67,11 @@ async function build(
 
 async function restoreArchive(
   host: Host,
-  { archive, range, last }: ArchiveSource,
+  { archive, range, last, goal }: ArchiveSource,
   log: AnySource,
   path: string,
 ): Promise<Omit<Recovered, 'plan'>> {
-  const { database } = await rebuild({ host, archive, range, goal: {} }, path);
+  const { database, reached } = await rebuild({ host, archive, range, goal }, path);
   const doubts: string[] = [];
   try {
     if (log.kind === 'directory') {
@@ -84,9 +83,10 @@ async function restoreArchive(
         doubts.push(`the replay rejects entry ${index}, which etcd 3.6 or older may have applied`),
       );
     }
-    const peerUrls = database.state.membership.members().flatMap((member) => member.peerUrls);
+    const { membership, backend } = database.state;
+    const predecessors = [...asPredecessors(membership.members()), ...storedPredecessors(backend)];
     await database.close();
-    return { doubts, peerUrls };
+    return { doubts, predecessors, point: Object.keys(goal).length > 0 ? reached : undefined };
   } catch (error) {
     database.abandon();
     throw error;

@@ -57,6 +57,9 @@ import {
 } from '../state/open-database.js';
 import { repairMembership } from '../v2-store/membership-repair.js';
 import { V2Store } from '../v2-store/v2-store.js';
+import type { PreparedJoin } from '../examination/swap-record.js';
+import { continuingJoin } from './prepared-join.js';
+import { guardFirstStart } from './successor-guard.js';
 
 /** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */
 const FEW_LEARNERS_MAX = 3;
@@ -87,6 +90,8 @@ export interface Booted {
   readonly hasRunBefore: boolean;
   /** Members that the log may not have told of yet: whom a new member talks to at first. */
   readonly expectedMembers: readonly MemberRecord[];
+  /** `etcdctl member join` has added it, so it completes that as with --join. */
+  readonly isJoining?: boolean;
   readonly removals?: CommittedRemovals | undefined;
   readonly tokens: Tokens;
   readonly metrics: MemberMetrics;
@@ -121,6 +126,7 @@ class Boot {
   private examination: Examination | undefined;
   private created: Opened | undefined;
   private v2Store: V2Store | undefined;
+  private join: PreparedJoin | undefined;
   private readonly tokens: Tokens | string;
 
   constructor(options: BootOptions, done: BootDone) {
@@ -181,6 +187,7 @@ class Boot {
   private act(examination: Examination): void {
     const { replay, opened, restartable } = examination;
     this.examination = examination;
+    this.join = examination.join;
     this.opening = undefined;
     const start = this.decide(examination);
     if (start === undefined) return;
@@ -255,7 +262,9 @@ class Boot {
   private identify(then: (founding: Founding) => void, startedAs?: MemberId): void {
     this.options.log.info('bootstrapping cluster');
     const ports = { ...this.options, ...(startedAs !== undefined && { startedAs }) };
-    this.opening = bootstrap(ports, (result, remedy) => {
+    const { join } = this;
+    const isPrepared = startedAs !== undefined && hex(startedAs) === join?.memberId;
+    this.opening = bootstrap(isPrepared ? continuingJoin(ports, join) : ports, (result, remedy) => {
       this.opening = undefined;
       if (typeof result === 'string') this.refuse(result, { kind: 'bootstrap', remedy });
       else this.guarded(() => then(result));
@@ -318,11 +327,25 @@ class Boot {
         this.run(storeOrigin, opened, () => this.resume(opened, replay, { founding, forced }));
       }
     };
-    this.run(findOrigin, opened, () => {
-      if (founding === undefined && member.forceNewCluster)
-        this.decideForce(opened, replay, resume);
-      else resume(false);
-    });
+    this.run(findOrigin, opened, () =>
+      this.unlessSecondCluster(backend, replay, () => {
+        if (founding === undefined && member.forceNewCluster)
+          this.decideForce(opened, replay, resume);
+        else resume(false);
+      }),
+    );
+  }
+
+  private unlessSecondCluster(backend: Backend, replay: WalReplay, next: () => void): void {
+    this.opening = guardFirstStart(
+      this.options,
+      { paths: this.paths, backend, replay },
+      (refusal) => {
+        if (refusal === undefined) this.guarded(next);
+        else this.refuse(refusal, { kind: 'stopped' });
+      },
+    );
+    if (this.opening === undefined) next();
   }
 
   private decideForce(opened: Opened, replay: WalReplay, next: (isForced: boolean) => void): void {
@@ -483,6 +506,7 @@ class Boot {
     const { host, log, member, metrics } = this.options;
     assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
     const { backend, wal } = parts;
+    const isJoining = this.join !== undefined;
     this.created = undefined;
     recordForceFlag(host.disk, log, paths, member.forceNewCluster);
     this.opening = { cancel: () => backend.keepPlace(() => undefined) };
@@ -491,7 +515,7 @@ class Boot {
       done: () => {
         this.opening = undefined;
         if (this.cancelled) wal.close(() => backend.abandon());
-        else this.done(undefined, { ...parts, paths, tokens, metrics, v2Store });
+        else this.done(undefined, { ...parts, paths, tokens, metrics, v2Store, isJoining });
       },
     });
   }

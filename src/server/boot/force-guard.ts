@@ -24,6 +24,7 @@ import { revisionsText } from '../origin/messages.js';
 import { clusterOf, type PeerReport } from '../origin/peer-report.js';
 import type { BootstrapPorts } from './join.js';
 import { ELECTIONS_AWAITED, searchQuorum } from './quorum-search.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 const MARKER_TEXT =
   'The last start had --force-new-cluster, so the next one ignores that flag. To force a new cluster again, delete this file.\n';
@@ -54,7 +55,7 @@ export function examineForce(
   const choice = (theirs: number | undefined, how: string): string =>
     `Each side may have writes that the other lacks: ${revisionsText(revision, theirs)}. To give up those of this member, ${how}. To keep them, stop the others first`;
   const giveWay = (cause: string, theirs: number | undefined): Finding => {
-    const how = `remove the flag, move ${paths.dataDir} aside and start with --join`;
+    const how = `remove the flag and ${JOIN_ADVICE}`;
     const reason = `--force-new-cluster would split the cluster${cause}. ${choice(theirs, how)}`;
     return unsafe(storeVerdict(disk, paths, reason).message);
   };

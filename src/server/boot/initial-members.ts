@@ -13,6 +13,7 @@ import { BOOTSTRAPPING, type PeerAnswer } from '../../peer/ports.js';
 import { askMember, type Question } from '../consensus/ask-member.js';
 import { type BootstrapPorts, LOST_DATA_REMEDY } from './join.js';
 import { clusterOf } from '../origin/peer-report.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 type Verdict =
   | { readonly kind: 'unstarted'; readonly isPeerRunning: boolean }
@@ -88,11 +89,14 @@ function runningVerdict(
     return { kind: 'refused', reason, remedy: LOST_DATA_REMEDY };
   }
   if (clusterId !== founding.clusterId) {
-    const reason = `another initial member runs cluster ${hex(clusterId)}, but these flags would bootstrap cluster ${hex(founding.clusterId)}; correct --initial-cluster, or use --join`;
+    const reason = `another initial member runs cluster ${hex(clusterId)}, but these flags would bootstrap cluster ${hex(founding.clusterId)}; correct --initial-cluster, or ${JOIN_ADVICE}`;
     return { kind: 'refused', reason };
   }
   if (own.some(({ id }) => id === founding.localId))
     return { kind: 'unstarted', isPeerRunning: true };
   // A peer that has only just bootstrapped has not applied the initial membership yet.
-  return { kind: 'unknown', reason: 'it does not list this member; use --join if it was removed' };
+  return {
+    kind: 'unknown',
+    reason: `it does not list this member; if it was removed, stop it and ${JOIN_ADVICE}`,
+  };
 }

@@ -18,6 +18,7 @@ import { type MemberOptions, requestTimeoutMs } from '../../config/member-option
 import type { MembershipCalls } from './membership-calls.js';
 import { askReport } from '../origin/peer-report.js';
 import { askWhetherFit } from './other-members.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 export interface BootstrapPorts {
   readonly host: Host;
@@ -30,13 +31,14 @@ export interface BootstrapPorts {
   readonly announce?: (text: string, isLive?: boolean) => void;
   /** Replaces the client API for --join. */
   readonly membershipCalls?: MembershipCalls;
+  /** For `etcdctl member join`, whose `askPeer` shows only whether a member runs. */
+  readonly isCommand?: boolean;
 }
 
 /** Once, later; a text says why the member does not start. */
 export type BootstrapDone = (result: Founding | string, remedy?: string) => void;
 
-export const LOST_DATA_REMEDY =
-  'the cluster knows this member, but its data is missing; check --data-dir and --wal-dir, or replace the member with --join and --join-replace, without discovery flags; if the cluster has lost its quorum, run "etcdctl doctor" first';
+export const LOST_DATA_REMEDY = `the cluster knows this member, but its data is missing; check --data-dir and --wal-dir. To replace the member, ${JOIN_ADVICE}; if the cluster has lost its quorum, run "etcdctl doctor" first`;
 
 /** `told`: everybody in the flags, us included. `done` once, later; a text says why not. */
 export function joinCluster(

@@ -5,9 +5,15 @@ import { callWith } from '../../client/calls/call-port.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import type { JoinOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
-import { clusterMethods } from '../../wire/gen/methods.js';
+import { clusterMethods, maintenanceMethods } from '../../wire/gen/methods.js';
 import type { UnaryMethod } from '../../wire/method.js';
-import { failureText, openConnection } from './registry.js';
+import { failureText, openConnection, tlsOf } from './registry.js';
+import { parseEndpoint } from '../../client/calls/endpoint.js';
+import { getText } from '../../client/transport/http-text.js';
+import { type DatabaseSize, databaseSizeOf, learnerLimitOf } from '../../cluster/capacity.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
+
+const METRICS_REQUEST = { target: '/metrics', timeoutMs: 2000, connectTimeoutMs: 2000 };
 
 export interface MembershipCall<Result = unknown> {
   readonly timeoutMs: number;
@@ -20,6 +26,13 @@ export interface MembershipCalls {
   list(isLinearizable: boolean, call: MembershipCall<RunningCluster>): void;
   addLearner(peerUrls: string[], call: MembershipCall): void;
   remove(id: bigint, call: MembershipCall): void;
+  /** A repair needs neither: its member has run in this cluster, and its donor checks the limit. */
+  readonly databaseSize?: (call: MembershipCall<DatabaseSize>) => void;
+  /** The lowest --max-learners that these members report. */
+  readonly learnerLimit?: (
+    members: readonly MemberRecord[],
+    call: MembershipCall<number | undefined>,
+  ) => void;
   close(): void;
 }
 
@@ -53,6 +66,26 @@ export function clientCalls(host: Host, options: JoinOptions): MembershipCalls |
     addLearner: (peerUrls, call) =>
       send(clusterMethods.memberAdd, { peerUrls, isLearner: true }, call),
     remove: (id, call) => send(clusterMethods.memberRemove, { id }, call),
+    databaseSize: (call) =>
+      send(
+        maintenanceMethods.status,
+        {},
+        { ...call, succeeded: (status) => call.succeeded(databaseSizeOf(status)) },
+      ),
+    learnerLimit: (members, { succeeded }) => {
+      const tls = tlsOf(host.disk, options.tls);
+      const urls = [...options.endpoints, ...members.flatMap(({ clientUrls }) => clientUrls)];
+      const endpoints = urls.flatMap(
+        (url) => parseEndpoint(url, typeof tls === 'string' ? undefined : tls) ?? [],
+      );
+      const responses: string[] = [];
+      for (const endpoint of endpoints) {
+        getText(host, endpoint, METRICS_REQUEST, (text) => {
+          if (responses.push(String(text)) === endpoints.length)
+            succeeded(learnerLimitOf(responses));
+        });
+      }
+    },
     close: () => connection.close(),
   };
 }

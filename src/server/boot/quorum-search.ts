@@ -1,4 +1,5 @@
 // Asks the other members, before --force-new-cluster acts, whether they have a quorum or the same flag.
+// The first start after a recovery asks in the same way.
 //
 // A member announces the flag before it asks, and acts only after a round in which no other one did. So of
 // members that can reach each other, at most one acts. The one with the older log gives way.
@@ -16,14 +17,18 @@ import type { BootstrapPorts } from './join.js';
 export const ELECTIONS_AWAITED = 3;
 const RETRY_MS = 100;
 
-interface Search extends Pick<WalReplay, 'clusterId' | 'nodeId' | 'lastTerm' | 'lastIndex'> {
-  readonly others: readonly MemberRecord[];
+type Peer = Pick<MemberRecord, 'id' | 'name' | 'peerUrls'>;
+
+interface Search extends Pick<WalReplay, 'nodeId' | 'lastTerm' | 'lastIndex'> {
+  /** Undefined after a recovery: any cluster counts, and a rival announces its new member ID. */
+  readonly clusterId: bigint | undefined;
+  readonly others: readonly Peer[];
   /** False for a copy, which competes with no member. */
   readonly isInPlace: boolean;
   readonly revision: number;
 }
 
-type Result = PeerReport | { readonly rival: MemberRecord; readonly revision: number } | undefined;
+type Result = PeerReport | { readonly rival: Peer; readonly revision: number } | undefined;
 
 /** Calls `done` once, later: with the report of a quorum, with a member that goes first, or with neither. */
 export function searchQuorum(
@@ -33,7 +38,9 @@ export function searchQuorum(
 ): Question {
   const { host, member, announce } = ports;
   const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * member.electionTimeoutMs };
-  const prefix = `the member is forcing a new cluster ${hex(clusterId)} at `;
+  const prefix = `the member is forcing a new cluster ${hex(clusterId ?? 0n)} at `;
+  const idText = clusterId === undefined ? `/${nodeId}` : '';
+  const announcement = `${prefix}${lastTerm}/${lastIndex}/${revision}${idText}\n`;
   const startUs = host.clock.monotonicUs();
   const elections = (): number =>
     (host.clock.monotonicUs() - startUs) / 1000 / member.electionTimeoutMs;
@@ -45,9 +52,10 @@ export function searchQuorum(
     cancel();
     done(result);
   };
-  const ifFirst = (rival: MemberRecord, text: string): Result => {
-    const [term, index, theirs] = text.slice(prefix.length).split('/').map(Number);
-    const order = term - lastTerm || index - lastIndex || Number(nodeId - rival.id);
+  const ifFirst = (rival: Peer, text: string): Result => {
+    const [term, index, theirs, id] = text.slice(prefix.length).split('/').map(Number);
+    const byId = id === undefined ? Number(nodeId - rival.id) : Number(nodeId) - id;
+    const order = term - lastTerm || index - lastIndex || byId;
     return order > 0 ? { rival, revision: theirs } : undefined;
   };
 
@@ -62,13 +70,15 @@ export function searchQuorum(
       if (found !== undefined || (isSettled && elections() >= 1)) end(found);
       else questions = [host.timers.after(RETRY_MS, round)];
     };
-    const onResponse = (peer: MemberRecord, response: PeerAnswer | undefined): void => {
+    const onResponse = (peer: Peer, response: PeerAnswer | undefined): void => {
       const text = response?.status === 503 ? fromUtf8(response.body) : undefined;
-      const isRival = isInPlace && text?.startsWith(prefix) === true;
+      const isSelf = clusterId === undefined && text === announcement;
+      const isRival = isInPlace && !isSelf && text?.startsWith(prefix) === true;
       if (isRival) found ??= ifFirst(peer, text);
       if (response?.status === 200) {
         const reported = (report: PeerReport | string | undefined): void => {
-          const isOwn = typeof report === 'object' && report.clusterId === clusterId;
+          const isOwn =
+            typeof report === 'object' && report.clusterId === (clusterId ?? report.clusterId);
           if (isOwn) found = report;
           // Without a standing it proves nothing, so the other members may still respond.
           if (isOwn && report.standing) end(report);
@@ -88,7 +98,7 @@ export function searchQuorum(
       ),
     );
   };
-  announce?.(`${prefix}${lastTerm}/${lastIndex}/${revision}\n`, true);
+  announce?.(announcement, true);
   questions = [host.timers.after(0, round)];
   return { cancel };
 }

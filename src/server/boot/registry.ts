@@ -161,7 +161,10 @@ class EtcdRegistry implements Registry {
 }
 
 /** A text says which file cannot be read. */
-function tlsOf(disk: Disk, paths: RegistryDiscovery['tls']): TlsOptions | undefined | string {
+export function tlsOf(
+  disk: Disk,
+  paths: RegistryDiscovery['tls'],
+): TlsOptions | undefined | string {
   if (paths === undefined) return undefined;
   const { certPath, keyPath, caPath, skipVerification } = paths;
   try {

@@ -21,6 +21,8 @@ import { type BootstrapPorts, replicaIsVoter } from './join.js';
 import { clientCalls, type MembershipCall, type MembershipCalls } from './membership-calls.js';
 import { askWhetherFit } from './other-members.js';
 import { checkReplacement, describeMember } from './replacement.js';
+import { type DatabaseSize, quotaError } from '../../cluster/capacity.js';
+import { effectiveQuotaBytes } from '../state/quota.js';
 
 /** Past --join-timeout, a call still gets this long to report why it fails. */
 const JOIN_CALL_MS_MIN = 1000;
@@ -33,7 +35,13 @@ const CREDENTIAL_ERRORS: readonly string[] = [
   Errors.userNotFound.message,
   Errors.permissionDenied.message,
 ];
+const COMMAND_LIMIT = '. If they have a higher limit and do not report it, pass it to this command';
 const SAME_LIMIT = 'set the same --max-learners on all members';
+
+/** For a join that has its own `membershipCalls`. */
+export function joinOptionsOf(endpoints: readonly string[], timeoutMs: number): JoinOptions {
+  return { endpoints, replaces: true, timeoutMs, tls: undefined, account: undefined };
+}
 
 /** Calls `done` once, later, with the member's identity or the reason why it cannot join. */
 export function selfJoin(
@@ -61,6 +69,7 @@ class SelfJoin {
   /** The membership to which the cluster last refused to add a learner. */
   private fullMembership: string | undefined;
   private lastReason = '';
+  private hasWarnedOfQuota = false;
 
   constructor(ports: BootstrapPorts, options: JoinOptions, calls: MembershipCalls, done: Done) {
     this.ports = ports;
@@ -132,9 +141,9 @@ class SelfJoin {
   }
 
   private conflictsWith({ name, peerUrls }: MemberRecord): boolean {
-    const { member } = this.ports;
+    const { member, membershipCalls, isCommand } = this.ports;
     // A repair replaces only this member, whose name need not be unique.
-    const isNamesake = name === member.name && this.ports.membershipCalls === undefined;
+    const isNamesake = name !== '' && name === member.name && (isCommand || !membershipCalls);
     return isNamesake || peerUrls.some((url) => member.advertisePeerUrls.includes(url));
   }
 
@@ -144,12 +153,9 @@ class SelfJoin {
       return;
     }
     const start = (): void => this.end({ ...cluster, localId: own.id, isJoining: true });
+    const others = cluster.members.filter((member) => member !== own);
     if (this.hasRequestedAdd) start();
-    else
-      this.ifCompatible(
-        cluster.members.filter((member) => member !== own),
-        start,
-      );
+    else this.ifFit(others, start);
   }
 
   private add(members: readonly MemberRecord[]): void {
@@ -220,15 +226,62 @@ class SelfJoin {
   }
 
   private ifAdmissible(others: readonly MemberRecord[], next: () => void): void {
-    const { learnersMax } = this.ports.member;
+    const { member, isCommand } = this.ports;
     const learners = others.filter(({ isLearner }) => isLearner);
-    if (learners.length < learnersMax) this.ifCompatible(others, next);
-    else {
-      this.retry(
-        `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ` +
-          'unless a learner is about to be promoted, raise it on all members',
+    const check = (reported = member.learnersMax): void => {
+      const learnersMax = Math.min(member.learnersMax, reported);
+      if (learners.length < learnersMax) this.ifFit(others, next);
+      else {
+        this.retry(
+          `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ` +
+            `unless a learner is about to be promoted, raise it on all members${isCommand ? COMMAND_LIMIT : ''}`,
+        );
+      }
+    };
+    const { learnerLimit } = this.calls;
+    if (learners.length === 0 || learnerLimit === undefined) check();
+    else
+      this.call<number | undefined>(
+        (call) => learnerLimit(others, call),
+        check,
+        (error) => this.retry(error),
       );
+  }
+
+  /** The command leaves these checks to the member's first start, which has its flags. */
+  private ifFit(others: readonly MemberRecord[], next: () => void): void {
+    if (this.ports.isCommand) next();
+    else this.ifWithinQuota(() => this.ifCompatible(others, next));
+  }
+
+  private ifWithinQuota(next: () => void): void {
+    const { member, log } = this.ports;
+    const { databaseSize } = this.calls;
+    const ownBytes = effectiveQuotaBytes(member.quotaBackendBytes);
+    if (databaseSize === undefined || ownBytes === undefined) {
+      next();
+      return;
     }
+    const check = (database: DatabaseSize): void => {
+      const error = quotaError(database, ownBytes);
+      if (error !== undefined) {
+        this.end(error);
+        return;
+      }
+      if (ownBytes < database.quotaBytes && !this.hasWarnedOfQuota) {
+        this.hasWarnedOfQuota = true;
+        log.warn(
+          'this member has a lower quota than the cluster, and stops all writes when it is full',
+          {
+            hint: `set --quota-backend-bytes=${database.quotaBytes}`,
+          },
+        );
+      }
+      next();
+    };
+    this.call(databaseSize, check, (error) =>
+      this.retry(`cannot get the size of the database: ${error}`),
+    );
   }
 
   /** Also shows that peer connections work, before a learner is added that could never start. */
@@ -254,6 +307,7 @@ class SelfJoin {
         if (this.done === undefined) return;
         if (isFinal) this.end(error);
         else if (!CREDENTIAL_ERRORS.includes(error)) failed(error);
+        else if (this.ports.isCommand) this.end(`${error}; it needs a user with the root role`);
         else
           this.end(
             `${error}; --join-user or --join-cert must identify a user with the root role (--join-certs-dir also sets the certificate)`,

@@ -27,7 +27,9 @@ export interface PeersPorts {
   readonly receiveSnapshot: (message: Message) => SnapshotTarget | string;
   readonly reportUnreachable: (id: MemberId) => void;
   readonly reportExit: (id: MemberId) => void;
-  readonly onRemoved: () => void;
+  readonly onRemoved: (successorUrl?: string) => void;
+  /** False with --restore-check=false. */
+  readonly stopsPredecessors: boolean;
   readonly admission: PeerAdmission;
 }
 
@@ -149,7 +151,13 @@ export class Peers implements PeerHost {
     return this.ports.membership().isRemoved(id);
   }
 
-  onRemoved(from?: MemberId): void {
-    if (from === undefined || this.ports.admission.acceptsRemovalBy(from)) this.ports.onRemoved();
+  succeeds(id: MemberId): boolean {
+    return this.ports.stopsPredecessors && this.ports.membership().succeeds(id);
+  }
+
+  onRemoved(from?: MemberId, successorUrl?: string): void {
+    const { admission, onRemoved } = this.ports;
+    if (from === undefined || successorUrl || admission.acceptsRemovalBy(from))
+      onRemoved(successorUrl);
   }
 }

@@ -5,17 +5,18 @@ import { type EntryMark, entryCrc, type History } from '../../storage/bolt/histo
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Entry } from '../../wire/gen/raftpb.js';
 import type { Opened } from '../state/open-database.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
-export const MISMATCH_REMEDY =
-  "put this member's own database back. If that is lost and the other members have a quorum, move the data and WAL directories aside, and start with --join and --join-replace. To restore a snapshot, use the whole directory that etcdutl writes";
+export const MISMATCH_REMEDY = `put this member's own database back. If that is lost and the other members have a quorum, ${JOIN_ADVICE}. To restore a snapshot, use the whole directory that etcdutl writes`;
 
 /**
- * A restore writes one entry of term 1 for each member. After a bootstrap, only a leader's entries could
- * have written data or a cluster version.
+ * A restore writes one entry of term 1 for each member, and a recovery begins at the index that equals its
+ * revision. After a bootstrap, only a leader's entries could have written data or a cluster version.
  */
 export function isJustRestored(opened: Opened): boolean {
   const { backend } = opened;
-  const isAtStart = backend.consistentIndex() === configurationOf(backend).voters.length;
+  const starts = [configurationOf(backend).voters.length, opened.records.newestMain];
+  const isAtStart = starts.includes(backend.consistentIndex());
   return backend.consistentTerm() === 1 && isAtStart && hasData(opened);
 }
 

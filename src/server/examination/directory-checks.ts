@@ -5,7 +5,12 @@ import { configurationOf, storedClusterVersion } from '../../cluster/membership.
 import { isAtLeast36 } from '../../cluster/version-rules.js';
 import type { Disk } from '../../host/host.js';
 import type { Backend } from '../../storage/backend/backend.js';
-import type { DataDirFacts, DataDirPaths } from '../../storage/datadir.js';
+import {
+  type DataDirFacts,
+  type DataDirPaths,
+  entryPath,
+  WAL_GUARD_NAME,
+} from '../../storage/datadir.js';
 import type { LogReach } from '../../storage/log-reach.js';
 import { selectEntries, type WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Entry } from '../../wire/gen/raftpb.js';
@@ -20,6 +25,8 @@ import {
 } from './boot-checks.js';
 import type { Finding } from './findings.js';
 import { type CheckContext, checkEtcd35, checkEtcd36 } from './older-release.js';
+import type { SwapRecord } from './swap-record.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 export interface Restartable {
   /** Set below cluster version 3.6, at the position of the database. */
@@ -28,8 +35,8 @@ export interface Restartable {
   readonly entries: readonly Entry[];
 }
 
-const REMOVED_REMEDY =
-  'this data directory cannot be used again; to add the member again, move the directory and any --wal-dir aside, and start with --join';
+const REMOVED_REMEDY = `its data cannot be used again; to add the member again, ${JOIN_ADVICE}`;
+const SWAP_COMMANDS = '"etcdutl recover --in-place" or "etcdctl member join"';
 
 /** Checks the directory before any file in it is opened. */
 export function checkPlace(
@@ -53,6 +60,25 @@ export function checkPlace(
   if (facts.kind === 'foreign-wal-dir')
     return `${walDir} contains no WAL and is not an empty directory`;
   return undefined;
+}
+
+/** A swap must be complete, and its log must be where the member looks for it. */
+export function checkSwap(
+  disk: Disk,
+  paths: DataDirPaths,
+  facts: DataDirFacts,
+  swap: SwapRecord | 'damaged' | undefined,
+): string | undefined {
+  const { dataDir, walDir } = paths;
+  const guard = `${walDir}/${WAL_GUARD_NAME}`;
+  const unfinished = `${SWAP_COMMANDS} has not finished on ${dataDir}; wait for it or run it again`;
+  if (swap === undefined) {
+    const isGuarded = facts.kind === 'foreign-wal-dir' && disk.stat(guard) !== undefined;
+    return isGuarded ? `${unfinished}, or delete ${guard} to start without it` : undefined;
+  }
+  if (swap === 'damaged' || swap.phase !== 'done') return unfinished;
+  if (facts.kind === 'member' || disk.stat(entryPath(paths, 'repair'))) return undefined;
+  return `${SWAP_COMMANDS} wrote the WAL to ${swap.walDir}, but ${walDir} has none; check its mount, or run that command again with --wal-dir ${walDir}`;
 }
 
 /** Only an unused database may get a new WAL. etcd 3.4 stores no index until the first v3 write. */

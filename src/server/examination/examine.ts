@@ -38,6 +38,7 @@ import {
   checkDatabase,
   checkLog,
   checkPlace,
+  checkSwap,
   checkWithoutWal,
   type Restartable,
   shortLogText,
@@ -48,6 +49,8 @@ import { type Finding, type Findings, isDamage } from './findings.js';
 import type { CheckContext } from './older-release.js';
 import { planPath, readPlan } from './replacement-plan.js';
 import { rereadDatabase, rereadLog } from './stored-verdict.js';
+import { type PreparedJoin, readSwap } from './swap-record.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 /** `checkpoint` may skip the pages that an index checkpoint covers. The others read every page in use. */
 export type Depth = 'checkpoint' | 'full' | 'read-only';
@@ -70,14 +73,15 @@ export interface Examination extends Findings {
   readonly opened: Opened | undefined;
   /** Set if nothing stands against a start on `replay`. */
   readonly restartable: Restartable | undefined;
+  /** Set from `etcdctl member join` until the member has served. */
+  readonly join: PreparedJoin | undefined;
   /** Closes the databases, except for one that the caller takes over. */
   close(kept?: Opened): void;
 }
 
 const MISSING_SNAPSHOT_DATABASE =
   "failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)";
-const MISSING_DATABASE_REMEDY =
-  'the WAL is there, but the database is not; check --data-dir and its mount. If the database is lost and the other members have a quorum, move the data and WAL directories aside, and start with --join and --join-replace';
+const MISSING_DATABASE_REMEDY = `the WAL is there, but the database is not; check --data-dir and its mount. If the database is lost and the other members have a quorum, ${JOIN_ADVICE}`;
 
 /** Calls `done` once, later, unless it is canceled. */
 export function examine(
@@ -111,6 +115,7 @@ class Reading implements Examination {
   replay: WalReplay | undefined;
   opened: Opened | undefined;
   restartable: Restartable | undefined;
+  join: PreparedJoin | undefined;
   private readonly ports: ExaminePorts;
   private readonly databases: Opened[] = [];
   private depth: Depth;
@@ -129,7 +134,10 @@ class Reading implements Examination {
     const { host, paths } = this.ports;
     this.step(() => {
       const facts = inspectDataDir(host.disk, paths);
-      const misplaced = checkPlace(host.disk, paths, facts);
+      const swap = facts.hasMember ? readSwap(host.disk, paths) : undefined;
+      const misplaced =
+        checkSwap(host.disk, paths, facts, swap) ?? checkPlace(host.disk, paths, facts);
+      this.join = swap === 'damaged' ? undefined : swap?.join;
       if (misplaced !== undefined)
         this.end({ kind: 'unusable', file: paths.dataDir, evidence: misplaced });
       else if ((!facts.hasMember || this.readPlan()) && this.readVerdict()) {

@@ -2,11 +2,10 @@
 // decided until the new member serves. Without it, a restart would take the emptied directory for a
 // new one, and might bootstrap a cluster from its flags. Every function throws DiskError.
 
-import { utf8 } from '../../base/bytes.js';
-import { crc32c } from '../../base/crc32c.js';
 import type { Disk } from '../../host/host.js';
 import { type DataDirPaths, entryPath } from '../../storage/datadir.js';
-import { readSmallFile, replaceSmallFile } from '../../storage/small-file.js';
+import { readCheckedJson, writeCheckedJson } from '../../storage/small-file.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 export interface ReplacementPlan {
   readonly clusterId: string;
@@ -25,15 +24,13 @@ export interface ReplacementPlan {
 /** A string says why it is unusable. */
 export function readPlan(disk: Disk, paths: DataDirPaths): ReplacementPlan | string | undefined {
   const path = planPath(paths);
-  if (disk.stat(path) === undefined) return undefined;
-  const [json, crc] = readSmallFile(disk, path).split('\n');
-  if (json !== '' && crc === String(crc32c(0, utf8(json)))) return JSON.parse(json);
-  return `${path} records an unfinished repair, and is damaged itself. Move this data directory aside, and start with --join and --join-replace`;
+  const plan = readCheckedJson<ReplacementPlan>(disk, path);
+  if (plan !== 'damaged') return plan;
+  return `${path} records an unfinished repair, and is damaged itself; ${JOIN_ADVICE}`;
 }
 
 export function writePlan(disk: Disk, paths: DataDirPaths, plan: ReplacementPlan): void {
-  const json = JSON.stringify(plan);
-  replaceSmallFile(disk, planPath(paths), `${json}\n${crc32c(0, utf8(json))}\n`);
+  writeCheckedJson(disk, planPath(paths), plan);
 }
 
 export function removePlan(disk: Disk, paths: DataDirPaths): void {

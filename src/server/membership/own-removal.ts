@@ -7,6 +7,8 @@
 // Source: etcd server/etcdserver/server.go: the first grace, for all; told, a member ends at once.
 
 import type { Timers } from '../../host/host.js';
+import { RECOVERED_HINT } from '../../peer/rejection-log.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 const GRACE_MS = 1000;
 /**
@@ -30,6 +32,8 @@ export class OwnRemoval {
   isReportedByPeer = false;
   private readonly ports: OwnRemovalPorts;
   private hasLeft = false;
+  /** Set if a recovered cluster has reported it. */
+  successorUrl: string | undefined;
 
   constructor(ports: OwnRemovalPorts) {
     this.ports = ports;
@@ -43,10 +47,18 @@ export class OwnRemoval {
   }
 
   /** Another member says so. */
-  onTold(): void {
+  onTold(successorUrl?: string): void {
+    this.successorUrl ??= successorUrl;
     this.isReportedByPeer = true;
-    if (this.ports.isApplied()) this.leave();
+    if (this.ports.isApplied() || successorUrl !== undefined) this.leave();
     else this.leaveAfter(GRACE_MS);
+  }
+
+  /** What the operator can do next. */
+  hint(): string {
+    if (this.successorUrl !== undefined)
+      return `the member at ${this.successorUrl} continues this cluster after etcdutl recover. ${RECOVERED_HINT}`;
+    return `to add it again, ${JOIN_ADVICE}; after --force-new-cluster on another member, it may have writes that the cluster lacks`;
   }
 
   private leaveAfter(graceMs: number): void {

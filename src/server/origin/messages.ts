@@ -1,6 +1,6 @@
 // What members of different histories say to the operator.
 
-import { HISTORIES_SECTION } from '../../client/admin/doctor/wording.js';
+import { HISTORIES_SECTION, JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 import { FORCE_ENDS_VERDICT } from '../../storage/verdict-file.js';
 
 const CHOICE = `Run etcdctl doctor with the endpoints of all members, or ${HISTORIES_SECTION}`;
@@ -15,7 +15,7 @@ export const UNCOMPARED = 'waiting to compare the restored data with a peer';
 export const UNCOMPARED_HINT =
   'Start that member. If it runs and has the same data, --restore-check=false skips the comparison';
 
-const REMEDY = `This data directory may have writes that the others lack. ${CHOICE}. If the others have the right data, move this data directory aside and start with --join and --join-replace; otherwise stop them`;
+const REMEDY = `This data directory may have writes that the others lack. ${CHOICE}. If the others have the right data, ${JOIN_ADVICE}; otherwise stop them`;
 
 export function revisionsText(own: number, theirs: number | undefined): string {
   if (theirs === undefined) return `this member has revision ${own}`;
@@ -44,7 +44,7 @@ export function outdatedCopyText(loss: Loss, storedUrls: readonly string[]): str
   return (
     `${outOfRangeText(loss)} This data directory lacks entries that the member at ${storedUrls.join()} acknowledged to leader ${loss.leader}, ` +
     `so it may be a copy. Leave that cluster running. To make a separate cluster of a copy, run etcdutl recover on it, or ${FORCE_ENDS_VERDICT}. ` +
-    'If that member has moved here, move this data directory aside and start with --join and --join-replace'
+    `If that member has moved here, ${JOIN_ADVICE}, with --name and --peer-urls`
   );
 }
 

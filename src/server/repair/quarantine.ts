@@ -9,8 +9,10 @@ import {
   MEMBER_ENTRIES,
   type MemberEntry,
   parentOf,
+  WAL_GUARD_NAME,
 } from '../../storage/datadir.js';
-import { listContents } from '../../storage/volume-entries.js';
+import { listContents, QUARANTINE } from '../../storage/volume-entries.js';
+import { sizeText } from '../../base/quantities.js';
 
 export const QUARANTINES: readonly string[] = ['damaged-1', 'damaged-2', 'damaged-3'];
 
@@ -24,16 +26,21 @@ export function countQuarantines(disk: Disk, { memberDir }: DataDirPaths): numbe
   return QUARANTINES.filter((name) => disk.stat(`${memberDir}/${name}`) !== undefined).length;
 }
 
-function hasFiles(disk: Disk, path: string): boolean {
+export function hasFiles(disk: Disk, path: string): boolean {
   const kind = disk.stat(path)?.kind;
   if (kind !== 'directory') return kind !== undefined;
   return disk.list(path).some((name) => hasFiles(disk, `${path}/${name}`));
 }
 
-/** It can be repeated after a crash. */
-export function moveAside(disk: Disk, paths: DataDirPaths, part: DamagedPart, name: string): void {
+/** It can be repeated after a crash. `member` is everything that belongs to its history, for a swap. */
+export function moveAside(
+  disk: Disk,
+  paths: DataDirPaths,
+  part: DamagedPart | 'member',
+  name: string,
+): void {
   const { memberDir, snapDir, walDir } = paths;
-  assert(QUARANTINES.includes(name), 'files move only to a quarantine');
+  assert(QUARANTINE.test(name), 'files move only to a quarantine');
   const move = (path: string, folder: string): void => {
     if (disk.stat(path) === undefined) return;
     try {
@@ -44,20 +51,45 @@ export function moveAside(disk: Disk, paths: DataDirPaths, part: DamagedPart, na
     }
   };
   const list = (path: string): string[] => (disk.stat(path) ? listContents(disk, path) : []);
-  if (part === 'log') for (const file of list(walDir)) move(`${walDir}/${file}`, '/member/wal');
+  for (const file of part === 'database' ? [] : list(walDir))
+    if (file !== WAL_GUARD_NAME) move(`${walDir}/${file}`, '/member/wal');
   for (const file of list(snapDir)) {
     const isDatabase = file === 'db' || file.endsWith('.snap.db');
-    if (part === 'log' || isDatabase) move(`${snapDir}/${file}`, '/member/snap');
+    if (part !== 'database' || isDatabase) move(`${snapDir}/${file}`, '/member/snap');
   }
-  for (const [entry, { quarantine }] of Object.entries<MemberEntry>(MEMBER_ENTRIES))
-    if (quarantine !== undefined) move(`${memberDir}/${entry}`, quarantine);
+  for (const [entry, { quarantine }] of Object.entries<MemberEntry>(MEMBER_ENTRIES)) {
+    const folder = part === 'member' && entry !== 'swap' ? '/member' : quarantine;
+    if (folder !== undefined) move(`${memberDir}/${entry}`, folder);
+  }
 }
 
-function moveInto(disk: Disk, path: string, directory: string): void {
+export function moveInto(disk: Disk, path: string, directory: string): void {
   const target = directory + path.slice(path.lastIndexOf('/'));
   if (disk.stat(target) !== undefined) throw new DiskError('EEXIST', 'rename to', target);
   disk.makeDirectory(directory);
   disk.renameNow(path, target);
   disk.syncDirectoryNow(directory);
   disk.syncDirectoryNow(parentOf(path));
+}
+
+interface SpaceNeeds {
+  readonly databaseBytes: number;
+  readonly walBytes: number;
+  readonly hasNewWal: boolean;
+}
+
+/** Why new files do not fit beside the old ones. */
+export function spaceProblem(
+  disk: Disk,
+  paths: DataDirPaths,
+  { databaseBytes, walBytes, hasNewWal }: SpaceNeeds,
+): string | undefined {
+  const needs = new Map([[paths.memberDir, databaseBytes + walBytes]]);
+  if (hasNewWal) needs.set(paths.walDir, walBytes);
+  for (const [path, neededBytes] of needs) {
+    const freeBytes = disk.stat(path) ? disk.freeBytes(path) : neededBytes;
+    if (freeBytes < neededBytes)
+      return `it needs ${sizeText(neededBytes)} of disk space in ${path}, and ${sizeText(freeBytes)} are free`;
+  }
+  return undefined;
 }

@@ -9,7 +9,6 @@
 // etcd's can be: the entries that it has are skipped. After a crash, the next boot finds damage again.
 
 import { assert } from '../../base/assert.js';
-import { sizeText } from '../../base/quantities.js';
 import { hex } from '../../base/units.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import { DiskError, type DiskFile } from '../../host/host.js';
@@ -23,7 +22,7 @@ import { DonorClient, type Failed } from './donor-client.js';
 import { Evidence } from './evidence.js';
 import { type FoundCluster, findCluster, knownPeerUrls, type Leads } from './find-cluster.js';
 import { SIZE_HEADER, WHOLE_HEADER } from './protocol.js';
-import { freeQuarantine, moveAside, QUARANTINES } from './quarantine.js';
+import { freeQuarantine, moveAside, QUARANTINES, spaceProblem } from './quarantine.js';
 import { type ReplacementPlan, writePlan } from '../examination/replacement-plan.js';
 import { compareVoters } from './voter-hashes.js';
 
@@ -182,14 +181,10 @@ export class Repair {
     const { disk } = host;
     const walBytes = 2 * member.walSegmentBytes;
     if (disk.stat(this.fetchedPath) !== undefined) disk.removeNow(this.fetchedPath);
-    const needs = new Map([[paths.memberDir, databaseBytes + walBytes]]);
-    if (this.part === 'log') needs.set(paths.walDir, walBytes);
-    for (const [path, neededBytes] of needs) {
-      const freeBytes = disk.stat(path) ? disk.freeBytes(path) : neededBytes;
-      if (freeBytes < neededBytes)
-        return `it needs ${sizeText(neededBytes)} of disk space in ${path}, and ${sizeText(freeBytes)} are free`;
-    }
-    for (const path of [paths.snapDir, ...needs.keys()])
+    const hasNewWal = this.part === 'log';
+    const problem = spaceProblem(disk, paths, { databaseBytes, walBytes, hasNewWal });
+    if (problem !== undefined) return problem;
+    for (const path of [paths.snapDir, paths.memberDir, ...(hasNewWal ? [paths.walDir] : [])])
       if (disk.stat(path)) probeWritable(disk, path);
     return undefined;
   }

@@ -161,7 +161,7 @@ test('a member stays out if no donor knows who removed it', () => {
   const stage = new Stage().withPlan({ removal: 'requested' });
   stage.members = membersOf('bc');
   stage.responders.add = () => ({ status: 503, body: REMOVAL_UNKNOWN });
-  assert.match(stage.run().message, /^the log no longer shows .* It stays out.*--join$/);
+  assert.match(stage.run().message, /^the log no longer shows .* It stays out.*member join/);
 });
 
 test('a plan that cannot be read or carried out refuses the start', () => {

@@ -19,6 +19,9 @@ import {
   removePlan,
   writePlan,
 } from '../examination/replacement-plan.js';
+import { joinOptionsOf } from '../boot/self-join.js';
+import { removeSwap } from '../examination/swap-record.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 export class RepairingBoot {
   private readonly options: BootOptions;
@@ -28,6 +31,7 @@ export class RepairingBoot {
   private calls: ReplacementCalls | undefined;
   private pending: { cancel(): void } | undefined;
   private repairs = 0;
+  private isJoining = false;
 
   constructor(options: BootOptions, done: BootDone) {
     const { dataDir, walDir = '' } = options.member;
@@ -39,6 +43,7 @@ export class RepairingBoot {
   /** Those of the booted member: the successor of a voter promotes itself, as with --join. */
   get memberOptions(): MemberOptions {
     const { member } = this.options;
+    if (this.isJoining) return { ...member, join: joinOptionsOf([], 0) };
     return this.plan?.wasVoter ? { ...member, join: joinOptions(this.plan) } : member;
   }
 
@@ -47,12 +52,13 @@ export class RepairingBoot {
       const decision = refusal?.decision;
       const removal = this.calls?.removal;
       this.pending = undefined;
+      this.isJoining = booted?.isJoining === true;
       if (decision?.kind === 'replace') this.resume(decision.plan);
       else if (decision?.kind === 'repair') this.repair(decision.damage, decision.part);
       else if (decision?.damage !== undefined) this.repair(decision.damage, undefined);
       else if (refusal === undefined || this.plan === undefined) this.done(refusal, booted);
       else if (removal !== undefined) {
-        const message = `${removal}. It stays out; to add it again, move ${this.paths.dataDir} and any --wal-dir aside, and start with --join`;
+        const message = `${removal}. It stays out; to add it again, ${JOIN_ADVICE}`;
         this.done({ kind: 'bootstrap', message }, undefined);
       } else {
         const remedy = `This member is replacing itself after damage, as ${planPath(this.paths)} records, and continues at its next start. Its old files are in ${this.paths.memberDir}/damaged-*, which etcdutl salvage can read`;
@@ -68,6 +74,7 @@ export class RepairingBoot {
   /** The member serves in its final role. Throws DiskError. */
   complete(): void {
     const { host, log, metrics } = this.options;
+    removeSwap(host.disk, this.paths);
     if (this.plan !== undefined) removePlan(host.disk, this.paths);
     if (this.plan !== undefined || this.repairs > 0)
       log.warn('repaired the data directory; check the disk');
@@ -138,12 +145,6 @@ export class RepairingBoot {
   }
 }
 
-function joinOptions({ donorUrls: endpoints }: ReplacementPlan): JoinOptions {
-  return {
-    endpoints,
-    replaces: true,
-    timeoutMs: REPAIR_WAIT_MS,
-    tls: undefined,
-    account: undefined,
-  };
+function joinOptions({ donorUrls }: ReplacementPlan): JoinOptions {
+  return joinOptionsOf(donorUrls, REPAIR_WAIT_MS);
 }

@@ -64,7 +64,7 @@ export interface ReplicatedLogPorts {
   readonly onLeader: (lead: MemberId) => void;
   readonly onReadState: (context: Uint8Array, index: Index) => void;
   /** A peer reports that this member was removed from the cluster. */
-  readonly onRemoved: () => void;
+  readonly onRemoved: (successorUrl?: string) => void;
   readonly onFatal: (error: Error) => void;
 }
 
@@ -376,6 +376,7 @@ export class ReplicatedLog {
       },
       reportExit: (id) => this.failover?.onPeerExit(id),
       onRemoved,
+      stopsPredecessors: this.ports.options.checksRestore,
     });
   }
 

@@ -14,6 +14,7 @@ import type { Backend, BucketName } from '../../storage/backend/backend.js';
 import { encodeRevision } from '../../storage/revision-key.js';
 import { encodeConfState } from '../../storage/schema.js';
 import type { Opened } from '../state/open-database.js';
+import { type Predecessor, storePredecessors } from '../../cluster/predecessors.js';
 
 export interface DatabaseRenewal {
   readonly members: readonly MemberRecord[];
@@ -21,6 +22,7 @@ export interface DatabaseRenewal {
   readonly position: { readonly index: Index; readonly term: Term };
   /** 0: the revision stays. */
   readonly bumpRevision: number;
+  readonly predecessors: readonly Predecessor[];
 }
 
 /** Nothing is durable yet; a text says why it cannot be. */
@@ -32,6 +34,7 @@ export function renewDatabase(
   const { members, position, bumpRevision } = renewal;
   log.info('Trimming membership information from the backend...');
   for (const bucket of ['members', 'members_removed'] as const) clearBucket(backend, bucket);
+  storePredecessors(backend, renewal.predecessors);
   if (bumpRevision > 0) {
     const latest = latestRevision(records);
     if (latest + bumpRevision >= COUNTER_END) return '--bump-revision is too large';

@@ -41,6 +41,7 @@ import { type Opened, openDatabase } from '../state/open-database.js';
 import { latestRevision, renewDatabase } from './restored-database.js';
 import { copySnapshot, type SnapshotCopy } from './snapshot-copy.js';
 import { v2MembershipJson } from './v2-membership.js';
+import type { Predecessor } from '../../cluster/predecessors.js';
 
 export interface RestorationOptions {
   readonly snapshotPath: string;
@@ -56,9 +57,15 @@ export interface RestorationOptions {
   readonly founding: Founding;
   readonly skipHashCheck: boolean;
   readonly bumpRevision: number;
-  /** In place of `bumpRevision`: the revision to raise the database to. */
-  readonly newRevision?: (opened: Opened) => number;
+  /** For a recovery, in place of `bumpRevision`. */
+  readonly succession?: (opened: Opened) => Succession;
   readonly walSegmentBytes: number;
+}
+
+export interface Succession {
+  /** The revision to raise the database to. The log begins with a snapshot at the same index. */
+  readonly revision: number;
+  readonly predecessors: readonly Predecessor[];
 }
 
 export interface RestorationPorts {
@@ -93,6 +100,7 @@ class Restoration {
   private readonly stagedWal: string;
   /** What is removed if it comes to nothing. */
   private readonly made: string[] = [];
+  private succession: Succession | undefined;
   private isOver = false;
 
   constructor(ports: RestorationPorts, options: RestorationOptions, done: RestorationDone) {
@@ -202,16 +210,18 @@ class Restoration {
   }
 
   private renew(opened: Opened, then: () => void): void {
-    const { founding, newRevision } = this.options;
-    const bumpRevision = newRevision
-      ? newRevision(opened) - latestRevision(opened.records)
+    const { founding } = this.options;
+    this.succession = this.options.succession?.(opened);
+    const predecessors = this.succession?.predecessors ?? [];
+    const bumpRevision = this.succession
+      ? this.succession.revision - latestRevision(opened.records)
       : this.options.bumpRevision;
     const { members } = founding;
-    const position = { index: members.length, term: TERM };
+    const position = { index: this.snapshotIndex(), term: TERM };
     // As at every start, but here already: a raised revision would cover up what is missing.
     const complaint =
       checkRevisions(opened.backend, opened.records.newestMissing) ??
-      renewDatabase(opened, { members, position, bumpRevision }, this.ports.log);
+      renewDatabase(opened, { members, position, bumpRevision, predecessors }, this.ports.log);
     if (complaint !== undefined) {
       opened.backend.abandon();
       this.end(complaint);
@@ -233,6 +243,10 @@ class Restoration {
 
   // ------------------------------------------------------------------------------------ the log
 
+  private snapshotIndex(): number {
+    return this.succession?.revision ?? this.options.founding.members.length;
+  }
+
   private writeLog(): void {
     const { host, log } = this.ports;
     const { founding, walDir, walInMember, walSegmentBytes } = this.options;
@@ -252,12 +266,19 @@ class Restoration {
       },
       { nodeId, clusterId },
     );
-    const commit = members.length;
+    const commit = this.snapshotIndex();
     const voters = members.map((member) => member.id);
     const confState = newConfState({ voters });
     const hardState = newHardState({ term: TERM, vote: voters[0] ?? 0n, commit });
     const publish = (): void => wal.close(() => this.guarded(() => this.publish()));
-    const record = (): void => wal.saveSnapshot({ index: commit, term: TERM, confState }, publish);
+    const snapshot = { index: commit, term: TERM, confState };
+    if (this.succession !== undefined) {
+      this.saveSnapshotFile(confState, () =>
+        wal.append({ entries: [], hardState, snapshot }, publish),
+      );
+      return;
+    }
+    const record = (): void => wal.saveSnapshot(snapshot, publish);
     wal.append({ entries: entriesOf(members), hardState, snapshot: undefined }, () =>
       this.guarded(() => this.saveSnapshotFile(confState, record)),
     );
@@ -267,10 +288,11 @@ class Restoration {
     const { host, log } = this.ports;
     const { members } = this.options.founding;
     const files = new SnapshotFiles(host.disk, `${this.stagedMember}/snap`, log);
-    const metadata = newSnapshotMetadata({ confState, index: members.length, term: TERM });
+    const metadata = newSnapshotMetadata({ confState, index: this.snapshotIndex(), term: TERM });
     // A member tells its name itself when it starts.
     const unnamed = members.map((member) => ({ ...member, name: '' }));
-    const data = v2MembershipJson({ members: unnamed, removedIds: [], version: undefined });
+    const removedIds = [...new Set(this.succession?.predecessors.map(({ id }) => id))];
+    const data = v2MembershipJson({ members: unnamed, removedIds, version: undefined });
     files.save(newSnapshot({ data, metadata }), (error) => {
       if (error === undefined) this.guarded(then);
       else this.end(error.message);

@@ -30,6 +30,7 @@ import type { MemberMetrics } from '../metrics/metrics.js';
 import { isAtLeast36 } from '../../cluster/version-rules.js';
 import { V2Handover } from '../v2-store/v2-handover.js';
 import type { V2Store } from '../v2-store/v2-store.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 export interface State {
   readonly backend: Backend;
@@ -150,7 +151,7 @@ export class StateBuilding {
     const { host, backend, indexDir } = this.options;
     if (indexDir === undefined) return backend.reportDamage(detail);
     const reason =
-      `${detail}. Move this data directory aside, and start with --join and --join-replace or restore a backup. ` +
+      `${detail}. To replace this member, ${JOIN_ADVICE}, or restore a backup. ` +
       'If there is no other copy, keep a copy of the directory, start on the damaged records and write these keys again';
     const { message } = storeVerdict(host.disk, { memberDir: parentOf(indexDir) }, reason);
     return backend.reportDamage(message);

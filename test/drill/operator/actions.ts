@@ -36,8 +36,8 @@ export interface Start extends Program {
 }
 
 export interface Command extends Program {
-  /** `etcdutl` runs on the member's machine. The others run on the operator's. */
-  readonly kind: 'etcdctl' | 'etcdutl' | 'certs';
+  /** `etcdutl` and `join`, which is `etcdctl member join`, run on the member's machine. */
+  readonly kind: 'etcdctl' | 'etcdutl' | 'join' | 'certs';
   readonly args: Late<readonly string[]>;
   /** Exit codes that are not a refusal, beside 0. */
   readonly accepts?: readonly number[];

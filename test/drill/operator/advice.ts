@@ -14,7 +14,7 @@ import {
   stop,
 } from './actions.js';
 import { type Host, without } from './host.js';
-import { add, join, matchPeerUrls, replace, restoreAgain, salvage } from './recipes.js';
+import { add, matchPeerUrls, rejoin, replace, restoreAgain, salvage } from './recipes.js';
 import type { World } from './world.js';
 
 /** Undefined if the advice cannot be followed now, as without a quorum. */
@@ -45,7 +45,7 @@ const ANY_PROGRAM: readonly Row<Action>[] = [
 const STARTS: readonly Row<Start>[] = [
   [/permanently removed from the cluster/, afterRemoval],
   [
-    /is an unfinished restore; wait for it or run it again/,
+    /wait for it or run it again|run that command again with --wal-dir/,
     ({ world, host, again }) => {
       const restore = world.lastRestores.get(host);
       return restore && [restore, again];
@@ -59,10 +59,14 @@ const STARTS: readonly Row<Start>[] = [
     /would split the cluster: the other members have a quorum/,
     ({ host }) => [start(host, { edit: without('force-new-cluster') })],
   ],
+  [/would start a second cluster.*delete (\S+)/, keepRecovery],
   [/would split the cluster|removed from the cluster during its repair/, joinAgain],
-  [/--auto-repair cannot proceed.*move this directory aside/, afterRefusedRepair],
+  [/--auto-repair cannot proceed.*(member join|move this directory aside)/, afterRefusedRepair],
   [/start this one with --auto-repair/, afterDamage],
-  [/(has already been bootstrapped|runs the restored cluster).*--join-replace/, replaceIfQuorum],
+  [
+    /(has already been bootstrapped|runs the restored cluster).*(member join|--join-replace)/,
+    replaceIfQuorum,
+  ],
   [/pass --join-replace if its disk is lost/, replaceIfQuorum],
   [/To start on this data directory again, delete (\S+)/, afterVerdict],
   [
@@ -89,6 +93,9 @@ const STARTS: readonly Row<Start>[] = [
 ];
 
 const COMMANDS: readonly Row<Command>[] = [
+  [/it is still running; stop it first/, ({ host, again }) => [stop(host), again]],
+  [/If the member has --wal-dir, pass it/, ({ again }) => [again]],
+  [/cannot join the cluster: .*(quorum|max-learners)/, retryWithQuorum],
   [
     /cannot add a voter: .*first run: etcdctl (member update \S+ --peer-urls[ =]\S+)/,
     ({ host, again, match }) => [etcdctl(host, match[1].split(' ')), again],
@@ -186,7 +193,7 @@ function putBack(host: Host): Remedy {
 
 async function replaceIfQuorum({ world, host }: Refusal<Start>): Promise<Remedy> {
   if (!(await hasQuorum(world, host))) return putBack(host);
-  return [moveAside(host), join(world, host, { once: { 'join-replace': true } })];
+  return rejoin(world, host);
 }
 
 /** CLUSTER.md: its data directory cannot be reused. The cluster may list it under a new ID. */
@@ -209,7 +216,15 @@ async function afterUnequalRestore(refusal: Refusal<Start>): Promise<Remedy> {
 
 async function joinAgain({ world, host }: Refusal<Start>): Promise<Remedy> {
   if (!(await hasQuorum(world, host))) return undefined;
-  return [moveAside(host), join(world, host, { extra: without('force-new-cluster') })];
+  return rejoin(world, host, { edit: without('force-new-cluster') });
+}
+
+/** The operator has chosen the recovered data. */
+function keepRecovery({ world, host, match }: Refusal<Start>): Remedy {
+  const old = world.hosts.filter(
+    (one) => one !== host && one.directory.origin !== host.directory.origin,
+  );
+  return [...old.map(stop), { kind: 'delete', host, path: match[1] }, start(host)];
 }
 
 function withItsData({ host }: Refusal<Start>): Remedy {
@@ -236,12 +251,7 @@ async function afterDamage({ world, host, match }: Refusal<Action>): Promise<Rem
 
 async function afterRefusedRepair({ world, host, match }: Refusal<Start>): Promise<Remedy> {
   if (!(await hasQuorum(world, host))) return salvageAsPrinted(world, host, match.input);
-  const move: Action = {
-    kind: 'move-aside',
-    host,
-    keepsWal: !match.input.includes('WAL directory'),
-  };
-  return [move, join(world, host, { once: { 'join-replace': true } })];
+  return rejoin(world, host);
 }
 
 /** The operator first starts the other voters, because they may be a quorum. */

@@ -201,7 +201,7 @@ function finishMoveToTls(world: World, { problems }: Diagnosis): Action[] {
 
 function replaceForeign(world: World, { member, fix }: Finding): Action[] {
   const host = world.members.find(({ id }) => id === member)?.host;
-  if (!host?.isRunning || !fix?.includes('--join-replace')) return [];
+  if (!host?.isRunning || !fix?.includes('first run etcdctl member join')) return [];
   return FOREIGN_LOG.test(host.run?.process.stderr ?? '') ? replace(world, host) : [];
 }
 

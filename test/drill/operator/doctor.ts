@@ -5,19 +5,17 @@ import type { Finding } from '../../../src/client/admin/doctor/facts.js';
 import { outputOf } from '../../harness/program-output.js';
 import { read } from '../checks/traffic.js';
 import { Violated } from '../violation.js';
-import {
-  type Action,
-  etcdctl,
-  etcdutl,
-  install,
-  moveAside,
-  sleep,
-  start,
-  stop,
-} from './actions.js';
+import { type Action, etcdctl, etcdutl, install, sleep, start, stop } from './actions.js';
 import { type Flags, flagsOf, type Host, USUAL_FLAGS } from './host.js';
 import { connected, finish, launch } from './programs.js';
-import { backupFlag, joinCredentials, movedSource, recovery, restoration } from './recipes.js';
+import {
+  backupFlag,
+  joinCommand,
+  joinCredentials,
+  promote,
+  recovery,
+  restoration,
+} from './recipes.js';
 import type { World } from './world.js';
 
 export interface Diagnosis {
@@ -76,30 +74,28 @@ function parseCommand(world: World, line: string, verbatim?: Verbatim): Action[]
   const [program, ...args] = wordsOf(fillPlaceholders(world, host, command)).flatMap(
     (word, at, words) => {
       if (word === 'DATA_DIR' && words[at - 1] === '--data-dir') return host.place.slice(1);
-      return [word];
+      return [word === 'DATA_DIR' ? host.dataDir : word];
     },
   );
   if (!verbatim && /^etcdctl (doctor|member list|endpoint status)/.test(command)) return [];
   // The drill slows no disk, but a busy host does. I/O priority changes nothing that the rules check.
   if (program === 'ionice') return [];
-  if (command === 'systemctl start etcd') return [start(host, { isBackground: true })];
+  if (/^systemctl start (--no-block )?etcd$/.test(command))
+    return [start(host, { isBackground: true })];
   if (command === 'systemctl stop etcd') return [stop(host)];
   if (/^cp (NEW_|CURRENT_FILE)/.test(command)) return [install(host)];
-  if (program === 'mv') return [moveAside(host)];
   if (program === 'rm')
     return [{ kind: 'delete', host, path: args[1].replace('DATA_DIR', host.dataDir) }];
   if (program === 'sleep') return [sleep(host, Number(args[0]))];
   const how = verbatim && { onSuccess: verbatim.onOutput };
+  if (command.startsWith('etcdctl member join')) return [joinCommand(world, host, args)];
+  if (command.startsWith('etcdctl member promote NEW_ID')) return [promote(world, host)];
   if (program === 'etcdctl') return [etcdctl(host, args, how)];
   if (program === 'etcdutl' && args[1] === 'restore') {
     const { data } = host.directory;
     return [restoration(world)(host, args, () => data)];
   }
-  if (program === 'etcdutl' && args[0] === 'recover') {
-    const withSource = (): string[] =>
-      args.map((word) => (word.startsWith('DATA_DIR.') ? movedSource(host) : word));
-    return [recovery(world, host, withSource)];
-  }
+  if (program === 'etcdutl' && args[0] === 'recover') return [recovery(world, host, () => args)];
   if (program === 'etcdutl') return [etcdutl(host, args, how)];
   if (program === 'etcd') return [startWith(world, host, args)];
   const detail = `the drill cannot run doctor's command: ${line}`;
@@ -139,16 +135,15 @@ function fillPlaceholders(world: World, host: Host, command: string): string {
 }
 
 function startWith(world: World, host: Host, args: readonly string[]): Action {
-  const { 'join-replace': replaces, ...flags } = flagsOf(args);
+  const flags = flagsOf(args);
   const credentials = flags.join === undefined ? {} : joinCredentials(world, String(flags.join));
-  const once = replaces ? { 'join-replace': replaces } : {};
   const edit = (): Flags => ({
     ...USUAL_FLAGS,
     ...(world.sharedFlags['backup-url'] && backupFlag(world, host)),
     ...flags,
     ...credentials,
   });
-  return start(host, { edit, once });
+  return start(host, { edit });
 }
 
 function hostOf(world: World, comment: string): Host | undefined {

@@ -11,7 +11,7 @@ import type { Host } from './host.js';
 import { causeOf, connected, finish, launch } from './programs.js';
 import * as shell from './shell.js';
 import { editUnit, isReady, startMember, stateOf, stopMember } from './supervisor.js';
-import type { World } from './world.js';
+import { ROOT_CERTS, type World } from './world.js';
 
 /** How many refusals in a row the operator works through. */
 const DEPTH_MAX = 4;
@@ -43,6 +43,7 @@ async function performOne(world: World, action: Action, depth: number): Promise<
       return true;
     case 'etcdctl':
     case 'etcdutl':
+    case 'join':
     case 'certs':
       return runCommand(world, action, depth);
     case 'stop':
@@ -109,10 +110,11 @@ async function runCommand(world: World, action: Command, depth: number): Promise
   const { host, kind } = action;
   if (kind === 'etcdctl') await listMembers(world);
   const args = now(action.args);
-  if (args[1] === 'restore' || args[0] === 'recover')
+  if (args[1] === 'restore' || args[0] === 'recover' || kind === 'join')
     world.lastRestores.set(host, withoutMistake(action));
   // A running member changes its directory by itself.
-  const before = kind === 'etcdutl' && !host.isRunning ? stateOf(host) : undefined;
+  const isLocal = kind === 'etcdutl' || kind === 'join';
+  const before = isLocal && !host.isRunning ? stateOf(host) : undefined;
   const { process, hasEnded } = await shell.withVolume(world, action, async () => {
     const started = launchCommand(world, action, args);
     return { process: started, hasEnded: await finish(world, started) };
@@ -127,7 +129,7 @@ async function runCommand(world: World, action: Command, depth: number): Promise
   const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('{'));
   const message = lines.join(' ') || stdout.trim().replaceAll('\n', '; ') || 'no message';
   world.note(`exits with ${exitCode}: ${message}`);
-  const detail = `${kind === 'etcdctl' ? kind : 'etcdutl'} ${args[0]}: ${message}`;
+  const detail = `${['etcdctl', 'join'].includes(kind) ? 'etcdctl' : 'etcdutl'} ${args[0]}: ${message}`;
   const isDisturbed = hasFaulted || action.isVolumeFull === true;
   if (before && !isDisturbed)
     enforce(checkUnchanged({ host: host.name, message: detail }, { before, after: stateOf(host) }));
@@ -154,6 +156,13 @@ function launchCommand(world: World, action: Command, args: readonly string[]): 
       args: connected(world, args),
       fault,
     });
+  if (kind === 'join') {
+    const words = connected(world, args, 'root-certs');
+    editUnit(world, start(host));
+    if (world.hasCertificates)
+      shell.upload(world, { kind: 'upload', host, file: { path: ROOT_CERTS }, to: 'root-certs' });
+    return launch(world, { machine: host.machine, program: 'etcdctl', args: words, asRoot, fault });
+  }
   const machine = kind === 'certs' ? world.admin : host.machine;
   return launch(world, { machine, program: 'etcdutl', args, asRoot, fault });
 }

@@ -42,6 +42,8 @@ export function launch(world: World, invocation: Invocation): Process {
 function releaseOf({ options }: World, { program, args, release }: Invocation): Release {
   if (release !== undefined && release !== 'current') return release;
   if (program === 'etcdctl') return 'current';
+  if (options.reference !== undefined && args.includes('--in-place'))
+    throw new NotPortable('--in-place');
   if (options.reference === 'go') {
     const missing =
       program === 'etcd'
@@ -62,13 +64,13 @@ export async function finish(world: World, process: Process): Promise<boolean> {
 }
 
 /** Adds the operator's connection flags to the arguments of `etcdctl`. */
-export function connected(world: World, args: readonly string[]): string[] {
+export function connected(world: World, args: readonly string[], certs = ROOT_CERTS): string[] {
   const given = args.indexOf('--endpoints');
   const endpoints = given < 0 ? world.endpoints() : args[given + 1];
   const tls = {
-    cacert: `${ROOT_CERTS}/ca.crt`,
-    cert: `${ROOT_CERTS}/client.crt`,
-    key: `${ROOT_CERTS}/client.key`,
+    cacert: `${certs}/ca.crt`,
+    cert: `${certs}/client.crt`,
+    key: `${certs}/client.key`,
   };
   const flags = {
     ...(given < 0 && { endpoints }),

@@ -6,6 +6,7 @@ import {
   etcdctl,
   etcdutl,
   moveAside,
+  now,
   restart,
   sleep,
   start,
@@ -21,6 +22,7 @@ import {
   USUAL_FLAGS,
 } from './host.js';
 import { ROOT_ACCOUNT, type World } from './world.js';
+import { joinedOrigin } from './supervisor.js';
 
 export const BUMP = ['--bump-revision', '1000000000', '--mark-compacted'];
 
@@ -95,20 +97,42 @@ export function idOf(world: World, host: Host): string {
   return world.memberOf(host)?.id ?? 'ffff';
 }
 
-/** DISASTER_RECOVERY.md, "Replace a member". */
-export function replace(world: World, host: Host, isManual = host.release === 'go'): Action[] {
-  const rest = isManual
-    ? [remove(world, host), ...add(world, host, false)]
-    : [join(world, host, { once: { 'join-replace': true } })];
-  return [stop(host), moveAside(host), ...rest];
+/** `etcdctl member join`, by default with the arguments of the manual. */
+export function joinCommand(world: World, host: Host, printed?: readonly string[]): Command {
+  const flags = (): Flags => ({
+    endpoints: world.endpoints(host),
+    name: host.name,
+    'peer-urls': world.peerUrlOf(host),
+  });
+  const args = printed ?? (() => ['member', 'join', ...host.place, ...argumentsOf(flags())]);
+  const onSuccess = (): void => {
+    host.directory = { origin: joinedOrigin(world), data: new Map() };
+    host.edit(backupFlag(world, host));
+  };
+  return { kind: 'join', host, args, onSuccess };
 }
 
-/** Adds the former members again, on empty directories. */
-export function regrow(world: World, hosts: readonly Host[]): Action[] {
-  return hosts.flatMap((host) => [
+/** Another release takes the steps of its own manual. */
+export function rejoin(world: World, host: Host, how: Partial<Start> = {}): Action[] {
+  if (host.release === 'current' && world.options.reference === undefined)
+    return [joinCommand(world, host), start(host, how)];
+  return [
     moveAside(host),
-    ...(host.release === 'go' ? add(world, host, false) : [join(world, host)]),
-  ]);
+    join(world, host, { extra: now(how.edit ?? {}), once: { 'join-replace': true } }),
+  ];
+}
+
+/** DISASTER_RECOVERY.md, "Replace a member". */
+export function replace(world: World, host: Host, isManual = host.release === 'go'): Action[] {
+  if (!isManual) return [stop(host), ...rejoin(world, host)];
+  return [stop(host), moveAside(host), remove(world, host), ...add(world, host, false)];
+}
+
+/** Adds the former members again, without their data. */
+export function regrow(world: World, hosts: readonly Host[]): Action[] {
+  return hosts.flatMap((host) =>
+    host.release === 'go' ? [moveAside(host), ...add(world, host, false)] : rejoin(world, host),
+  );
 }
 
 /** RESTORE.md, "Forcing a new cluster". */
@@ -176,7 +200,8 @@ export function recovery(world: World, host: Host, args: () => string[]): Action
   const { data } = host.directory;
   const command = restoration(world)(host, [], () => data);
   const onSuccess = (stdout: string, exitCode: number): void => {
-    if (!stdout.includes('The backup continues')) renewBackupUrl(world);
+    if (!/The backup continues|they add a timeline|already recovered/.test(stdout))
+      renewBackupUrl(world);
     command.onSuccess(stdout, exitCode);
   };
   return { ...command, args, onSuccess };

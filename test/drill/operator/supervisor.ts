@@ -112,7 +112,7 @@ function trackOrigin(world: World, { host, once }: Start, flags: Flags): void {
 }
 
 /** If only a member that has started without its data runs, that is the cluster which others join. */
-function joinedOrigin(world: World): Origin {
+export function joinedOrigin(world: World): Origin {
   const origins = world.hosts.flatMap(({ isRunning, directory }) =>
     isRunning ? (directory.origin ?? []) : [],
   );

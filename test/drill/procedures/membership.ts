@@ -1,7 +1,7 @@
 // The procedures of CLUSTER.md and MEMBERSHIP.md.
 
 import type { Prng } from '../../../src/host/prng.js';
-import { type Commands, etcdctl, pick, restart, stop } from '../operator/actions.js';
+import { type Commands, etcdctl, moveAside, pick, restart, stop } from '../operator/actions.js';
 import { add, idOf, join, remove, replace } from '../operator/recipes.js';
 import type { World } from '../operator/world.js';
 import { SIZE_MAX } from '../setting.js';
@@ -23,6 +23,8 @@ export function joinMember(world: World, random: Prng): Commands {
 export function replaceMember(world: World, random: Prng): Commands {
   if (world.voters.length < 3) return undefined;
   const host = pick(random, world.voters);
+  if (host.release !== 'go' && random.chance(1, 3))
+    return [stop(host), moveAside(host), join(world, host, { once: { 'join-replace': true } })];
   return replace(world, host, host.release === 'go' || random.chance(1, 3));
 }
 

@@ -135,11 +135,15 @@ export async function recover(world: World, random: Prng): Promise<Commands> {
   }
   const identity = ['--name', host.name, '--initial-advertise-peer-urls', world.peerUrlOf(host)];
   const others = world.roster.filter((one) => one !== host);
-  return [
-    ...world.roster.map(stop),
-    moveAside(host),
-    recovery(world, host, () => ['recover', movedSource(host), ...host.place, ...identity]),
-    start(host, { edit: () => ({ ...USUAL_FLAGS, ...backupFlag(world, host) }) }),
-    ...regrow(world, others),
-  ];
+  const steps = random.chance(2, 3)
+    ? [
+        recovery(world, host, () => ['recover', '--in-place', host.dataDir, ...host.place]),
+        start(host),
+      ]
+    : [
+        moveAside(host),
+        recovery(world, host, () => ['recover', movedSource(host), ...host.place, ...identity]),
+        start(host, { edit: () => ({ ...USUAL_FLAGS, ...backupFlag(world, host) }) }),
+      ];
+  return [...world.roster.map(stop), ...steps, ...regrow(world, others)];
 }

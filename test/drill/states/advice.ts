@@ -3,7 +3,7 @@
 
 import type { Finding } from '../../../src/client/admin/doctor/facts.js';
 import type { View } from '../checks/rules.js';
-import { recoverLine } from '../stories/recoveries.js';
+import { IN_PLACE } from '../stories/recoveries.js';
 import type { Host } from '../stories/stage.js';
 import { enforce } from '../violation.js';
 import type { Members } from './members.js';
@@ -16,7 +16,8 @@ export interface Situation {
 }
 
 const IGNORED_FORCE = /ignoring --force-new-cluster.*Remove the flag/;
-const REPLACE = /--join-replace|aside before it runs as a new member|aside and start with --join/;
+const REPLACE =
+  /member join|--join-replace|aside before it runs as a new member|aside and start with --join/;
 const WARNS_OF_LOSS = /newer|writes that/;
 
 export class Operator {
@@ -89,9 +90,7 @@ export class Operator {
     for (const host of members.hosts.filter((one) => !leaders.includes(one))) {
       const isReported = findings.some((finding) => isNamed(textOf(finding), host));
       if (members.running.includes(host) && !isReported) continue;
-      await this.moveAside(host);
-      const role = members.voters.includes(host) ? '' : '--read-replica';
-      host.start(`--join=${leaders.map(({ clientUrl }) => clientUrl)} --join-replace ${role}`);
+      await this.rejoin(host, leaders);
       return;
     }
   }
@@ -108,18 +107,37 @@ export class Operator {
     this.trace?.(`continue from ${best.name}`);
     await stage.stop(running);
     if (this.hasRecover) {
-      const source = `source.${Math.floor(stage.site.nowMs())}`;
-      best.machine.move('data', source);
-      await best.run(recoverLine(best, source));
+      await best.run(IN_PLACE);
       best.start();
     } else {
       for (const file of ['forced', 'start-refused']) best.machine.remove(`data/member/${file}`);
       best.start('--force-new-cluster');
     }
-    for (const host of hosts.filter((one) => one !== best)) {
+    for (const host of hosts.filter((one) => one !== best)) await this.rejoin(host, [best]);
+  }
+
+  private async rejoin(host: Host, through: readonly Host[]): Promise<void> {
+    const { members } = this;
+    const urls = through.map(({ clientUrl }) => clientUrl);
+    if (this.hasRecover) {
+      if (members.running.includes(host)) await host.stop();
+      await this.join(
+        host,
+        `etcdctl member join --endpoints=${urls} --data-dir=data --peer-urls=${host.peerUrl}`,
+      );
+      host.start(members.flagsOf(host, 'usual'));
+    } else {
       await this.moveAside(host);
-      host.start(`--join=${best.clientUrl}`);
+      host.start(
+        `--join=${urls} --join-replace ${members.voters.includes(host) ? '' : '--read-replica'}`,
+      );
     }
+  }
+
+  private async join(host: Host, command: string): Promise<void> {
+    const { code, output } = await host.attempt(command);
+    this.trace?.(output);
+    if (code === 0) this.moved.add(host);
   }
 
   private async runCommands(lines: readonly string[]): Promise<void> {
@@ -131,6 +149,8 @@ export class Operator {
       const command = line.split('  # ')[0].replaceAll("'", '').replaceAll('DATA_DIR', 'data');
       const [program, ...args] = command.split(' ');
       if (command === 'systemctl stop etcd') await host.stop();
+      else if (program === 'systemctl') host.start(this.members.flagsOf(host, 'usual'));
+      else if (command.startsWith('etcdctl member join')) await this.join(host, command);
       else if (lines[at + 1]?.startsWith('etcdutl recover')) host.machine.move(args[0], args[1]);
       else if (program === 'mv') await this.moveAside(host);
       else if (program === 'etcdutl')
@@ -168,7 +188,7 @@ function isNamed(text: string, { name, clientUrl }: Host): boolean {
 function moves({ commands = [] }: Finding, host: Host): boolean {
   const runs = (start: string): boolean =>
     commands.some((line) => line.startsWith(start) && isOn(line, host));
-  return runs('mv ') && !runs('etcdutl recover');
+  return (runs('etcdctl member join') || runs('mv ')) && !runs('etcdutl recover');
 }
 
 function textOf({ message, fix = '' }: Finding): string {

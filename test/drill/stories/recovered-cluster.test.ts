@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import {
   assertRefused,
+  assertStopped,
+  rejoin,
   collect,
   headerOf,
   lostCluster,
@@ -26,14 +28,8 @@ story('the most recent WAL wins, and old members cannot disturb the new cluster'
   assert.deepEqual(fingerprints(), before);
   assert.equal(await a.get('late'), 'on-two');
 
-  await stage.start([b, c]);
-  await b.run('etcdctl put late old-cluster');
-  const [old, recovered] = [await headerOf(b), await headerOf(a)];
-  assert.notEqual(recovered.clusterId, old.clusterId);
-  assert.notEqual(recovered.memberId.toString(16), await b.idOf(a));
-  await a.stop();
-  await stage.start([a]);
-  await stage.stop([b, c]);
+  for (const host of [b, c]) host.start();
+  await assertStopped([b, c]);
   for (const host of [b, c]) await stage.join(host, a);
   for (const host of [a, b, c]) assert.equal(await host.get('late'), 'on-two');
   await a.run('etcdctl doctor');
@@ -202,8 +198,8 @@ story('members without data and --join do not form a second cluster', async (sta
     host.flags = flags;
     host.start();
     const { hint } = await host.refuses(/runs the restored cluster/);
-    assert.match(hint, /--join and --join-replace.*stop that member/);
-    await stage.join(host, a, '--join-replace');
+    assert.match(hint, /etcdctl member join.*stop that member/);
+    await rejoin(host, a, `--peer-urls=${host.peerUrl}`);
     assert.equal(await host.get('late'), 'on-two');
   }
 
@@ -216,6 +212,7 @@ story('members without data and --join do not form a second cluster', async (sta
 story('doctor does not measure the lag of the new cluster against an old member', async (stage) => {
   const [a, b] = await lostCluster(stage);
   collect([a], a);
+  a.flags += ' --restore-check=false';
   await recoverOn(a, 'a');
   b.start();
   await b.logged(/cluster ID mismatch/);

@@ -1,6 +1,7 @@
 // The steps that the stories of `etcdutl recover` share.
 
 import assert from 'node:assert/strict';
+import type { Release } from '../sites/site.js';
 import type { Host, Stage } from './stage.js';
 
 export function recoverLine({ name, peerUrl }: Host, sources: string) {
@@ -52,4 +53,63 @@ export function overwrite({ machine }: Host, path: string, text: string) {
 export async function headerOf(host: Host) {
   const client = host.stage.site.client({ endpoints: [host.clientUrl] });
   return (await client.rpc.maintenance.status({})).header;
+}
+
+export const IN_PLACE = 'etcdutl recover --in-place data';
+
+export async function recoverInPlace(host: Host, sources = 'data') {
+  const output = await host.run(`etcdutl recover --in-place ${sources} --data-dir=data`);
+  await host.stage.start([host]);
+  return output;
+}
+
+export function joinLine(through: Host, flags = '') {
+  return `etcdctl member join --endpoints=${through.clientUrl} --data-dir=data ${flags}`;
+}
+
+/** Joins a stopped host, and starts it with the flags that it had. */
+export async function rejoin(host: Host, through: Host, flags = '') {
+  const output = await host.run(joinLine(through, flags));
+  await host.stage.start([host]);
+  return output;
+}
+
+export async function assertStopped(hosts: readonly Host[]) {
+  for (const host of hosts) {
+    await host.stage.until(() => host.process.exitCode !== undefined, host);
+    assert.match(host.log, /permanently removed from the cluster/);
+  }
+}
+
+/** Of five members, a is recovered and b joins it. The other three are a majority of `release`. */
+export async function bootOldMembersAtEveryStep(stage: Stage, release: Release) {
+  const hosts = stage.hosts('abcde');
+  const [a, b, ...old] = hosts;
+  for (const host of old) host.how = { release };
+  await stage.bootstrap(hosts);
+  await a.run('etcdctl put key kept');
+  await stage.site.sleep(300);
+  await stage.stop(hosts);
+  const assertNoneServes = async () => {
+    for (const host of old) host.start();
+    await assertStopped(old);
+    for (const { log } of old) assert.doesNotMatch(log, /ready to serve client/);
+  };
+
+  await a.run(IN_PLACE);
+  await stage.start(old);
+  a.start();
+  const { error } = await a.refuses(/would start a second cluster/);
+  await stage.stop(old);
+  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  await stage.start([a]);
+  await assertNoneServes();
+  await b.run(joinLine(a));
+  await assertNoneServes();
+  await stage.start([b]);
+  await assertNoneServes();
+  assert.equal(await b.get('key'), 'kept');
+  // The member that has joined stops them by itself, even without a quorum.
+  await a.stop('SIGKILL');
+  await assertNoneServes();
 }

@@ -1,14 +1,13 @@
 // Asks one endpoint for its status, member list and metrics. None of the three needs a quorum, and
 // each may fail alone.
 
-import { fromUtf8 } from '../../../base/bytes.js';
 import { hex } from '../../../base/units.js';
 import { type Client, EtcdError, type TlsOptions } from '../../../client/client.js';
 import { type MemberStatus, statusFromMetrics } from '../../../client/admin/doctor/facts.js';
 import { Metrics } from '../../../client/admin/doctor/metrics-text.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import { createNodeHost } from '../../../host/node/node-host.js';
-import { HttpClient } from '../../../rpc/http/http-client.js';
+import { getText, type TextRequest } from '../../../client/transport/http-text.js';
 import type { Member, StatusResponse } from '../../../wire/gen/etcdserverpb.js';
 import { tlsOf } from '../connect.js';
 import { explain } from '../explain.js';
@@ -28,15 +27,6 @@ export interface Probe {
   readonly client: Client | undefined;
 }
 
-interface TextRequest {
-  readonly target: string;
-  readonly timeoutMs: number;
-  readonly headers?: readonly (readonly [string, string])[];
-  readonly body?: Uint8Array;
-  readonly bodyBytesMax?: number;
-}
-
-const METRICS_BYTES_MAX = 32 * 1_048_576;
 const ALARM = /(?:memberID:(\d+)\s+)?alarm:(\w+)/g;
 
 export async function probe(
@@ -100,35 +90,18 @@ function statusOf(response: StatusResponse, fallback: MemberStatus | undefined):
 export function fetchText(
   call: Invocation,
   url: string,
-  { target, timeoutMs, headers = [], body, bodyBytesMax = METRICS_BYTES_MAX }: TextRequest,
+  request: TextRequest,
   credentials: TlsOptions | undefined = tlsOf(call.flags, ''),
 ): Promise<string | Error> {
   const endpoint = parseEndpoint(url, credentials);
   if (endpoint === undefined) return Promise.resolve(new Error('invalid URL'));
-  const { address, authority, tls } = endpoint;
   return new Promise((resolve, reject) => {
     const openTunnel = proxyTunnels(call.surroundings.environment);
     const host = createNodeHost({ onFatal: reject, openTunnel });
-    const http = new HttpClient({
-      ...host,
-      connectTimeoutMs: call.flags.durationMs('dial-timeout'),
-      tls: tls && (() => ({ ...tls, alpn: ['http/1.1'] })),
-      idleConnectionsMax: 0,
+    const connectTimeoutMs = call.flags.durationMs('dial-timeout');
+    getText(host, endpoint, { ...request, connectTimeoutMs }, (result) => {
+      host.close();
+      resolve(result);
     });
-    http.request(
-      {
-        address,
-        ...(tls && { serverName: authority }),
-        method: 'GET',
-        target,
-        headers: [['Host', authority], ...headers],
-        ...(body && { body }),
-      },
-      { timeoutMs, bodyBytesMax },
-      (error, response) => {
-        host.close();
-        resolve(error ?? (response ? fromUtf8(response.body) : ''));
-      },
-    );
   });
 }

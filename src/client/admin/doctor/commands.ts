@@ -4,9 +4,35 @@
 import { type MemberFacts, stalledParts } from './facts.js';
 import { shellWord } from './wording.js';
 
-export const PLACEHOLDERS =
-  'DATA_DIR is the data directory, and FLAGS are the usual flags without --initial-cluster…, --discovery…, --join… and --read-replica';
-export const JOIN_CREDENTIALS = '--join may need --join-user and TLS flags';
+/** What a command may leave to the operator. */
+const PLACEHOLDERS = [
+  ['DATA_DIR', 'DATA_DIR is the data directory; add --wal-dir if the member has it'],
+  [
+    'FLAGS',
+    'FLAGS are the usual flags without --initial-cluster…, --discovery…, --join… and --read-replica',
+  ],
+  [
+    'member join',
+    "member join needs root's credentials and the TLS flags, if the cluster has them",
+  ],
+  [
+    'NEW_ID',
+    'NEW_ID is the ID that it prints; repeat the promotion until the member has caught up',
+  ],
+] as const;
+
+/** The commands, after a text that ends by explaining their placeholders. */
+export function withCommands(
+  text: string,
+  commands: string[],
+): { fix: string; commands: string[] } {
+  return { fix: `${text} ${placeholdersIn(commands)}:`, commands };
+}
+
+export function placeholdersIn(commands: readonly string[]): string {
+  const used = PLACEHOLDERS.filter(([word]) => commands.some((line) => line.includes(word)));
+  return used.map(([, meaning]) => meaning).join('. ');
+}
 
 export function onHostOf({ id, name }: MemberFacts, command: string): string {
   return `${command}  # on member ${/^[\w.-]+$/.test(name) ? name : id}`;
@@ -35,14 +61,6 @@ export function stopCommand(member: MemberFacts): string {
   return onHostOf(member, 'systemctl stop etcd');
 }
 
-export function moveAsideCommand(member: MemberFacts): string {
-  return onHostOf(member, `mv DATA_DIR ${movedDirectory(member)}`);
-}
-
-export function movedDirectory({ id }: MemberFacts): string {
-  return `DATA_DIR.${id}`;
-}
-
 /** The client URLs of these members, as one word. A client uses TLS for all of its endpoints or for none. */
 export function urlsOf(members: readonly MemberFacts[]): string {
   const all = members.flatMap(({ endpoint }) => endpoint ?? []);
@@ -51,7 +69,7 @@ export function urlsOf(members: readonly MemberFacts[]): string {
   return shellWord(usable.join() || 'ENDPOINTS');
 }
 
-export function peerUrlsOf({ peerUrls }: MemberFacts): readonly string[] {
+function peerUrlsOf({ peerUrls }: MemberFacts): readonly string[] {
   return peerUrls?.length ? peerUrls : ['PEER_URL'];
 }
 
@@ -62,30 +80,30 @@ function initialClusterOf(members: readonly MemberFacts[]): string {
   return shellWord(entries.join());
 }
 
-/** Adds stopped and removed members again, without their data, to a cluster of `remaining`. */
-export function rejoinCommands(
-  members: readonly MemberFacts[],
-  remaining: readonly MemberFacts[],
-  urls: string,
-): string[] {
-  return members.flatMap((member, at) => {
-    const { isEtcdTs, isLearner, isReadReplica } = member;
-    const start = (flags: string): string => onHostOf(member, `etcd FLAGS ${flags}`);
-    if (isReadReplica || (isEtcdTs && !isLearner)) {
-      const role = isReadReplica ? ' --read-replica' : '';
-      return [moveAsideCommand(member), start(`--join ${urls}${role}`)];
-    }
-    const name = member.name || 'NAME';
-    const identity = `${shellWord(name)} --peer-urls ${shellWord(peerUrlsOf(member).join())}`;
-    const cluster = initialClusterOf([...remaining, ...members.slice(0, at), { ...member, name }]);
-    return [
-      moveAsideCommand(member),
-      // etcd adds a member only after its voters have been connected for 5 s.
-      'sleep 5',
-      `etcdctl member add ${identity}${isLearner ? ' --learner' : ''} --endpoints ${urls}`,
-      start(`--initial-cluster ${cluster} --initial-cluster-state existing`),
-    ];
+/** Adds stopped members again, without their data, to the cluster at `urls`. */
+export function rejoinCommands(members: readonly MemberFacts[], urls: string): string[] {
+  return members.flatMap((member) => {
+    const peerUrls = member.peerUrls?.length
+      ? ` --peer-urls ${shellWord(member.peerUrls.join())}`
+      : '';
+    const join = `etcdctl member join --endpoints ${urls} --data-dir DATA_DIR${peerUrls}`;
+    return [onHostOf(member, join), ...joinedStartCommands(member, urls)];
   });
+}
+
+/** Each member gets the role that it had. */
+function joinedStartCommands(member: MemberFacts, urls: string): string[] {
+  const { isEtcdTs, isLearner, isReadReplica, metrics } = member;
+  if (!isEtcdTs && !isReadReplica) {
+    // In an idle cluster, Go etcd may become ready only with its promotion.
+    const start = onHostOf(member, 'systemctl start --no-block etcd');
+    const promote = onHostOf(member, `etcdctl member promote NEW_ID --endpoints ${urls}`);
+    return isLearner ? [start] : [start, promote];
+  }
+  // Releases before 0.8.0 lack the metric, and continue a join only with the flag.
+  const isOlder = metrics !== undefined && metrics.value('etcd_server_max_learners') === undefined;
+  if (!isOlder && (!isLearner || isReadReplica)) return [startCommand(member)];
+  return [onHostOf(member, `etcd FLAGS --join ${urls}${isLearner ? ' --read-replica' : ''}`)];
 }
 
 /** All are stopped first, so that none of them can lead and send its data to a new member. */
@@ -98,7 +116,7 @@ export function replaceCommands(
   return [
     ...members.map(stopCommand),
     ...listed.map(({ id }) => `etcdctl member remove ${id} --endpoints ${urls}`),
-    ...rejoinCommands(members, remaining, urls),
+    ...rejoinCommands(members, urls),
   ];
 }
 

@@ -2,13 +2,12 @@
 
 import {
   disarmCommand,
-  JOIN_CREDENTIALS,
-  PLACEHOLDERS,
   rejoinCommands,
   servingVoters,
   startCommand,
   stopCommand,
   urlsOf,
+  withCommands,
 } from './commands.js';
 import { type Conflict, type Consistency, consistencyOf } from './consistency.js';
 import { alarmedIds, type ClusterFacts, type MemberFacts, type Observation } from './facts.js';
@@ -67,13 +66,15 @@ function replacement(facts: ClusterFacts, verdict: Consistency): Observation {
     severity: 'critical',
     ...(minority.length === 1 && { member: minority[0].id }),
     message: `${minority.map(labelOf).join(' and ')} ${verb} from the majority (${namesOf(majority)}): ${evidenceOf(conflicts)}.`,
-    fix: `Replace ${namesOf(minority)}. Writes that the majority never received remain only in the moved directory. ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
-    commands: [
-      ...minority.map(stopCommand),
-      ...minority.map(({ id }) => `etcdctl member remove ${id} --endpoints ${urls}`),
-      ...(hasAlarm ? [disarmCommand(majority)] : []),
-      ...rejoinCommands(minority, remaining, urls),
-    ],
+    ...withCommands(
+      `Replace ${namesOf(minority)}. Writes that the majority never received remain only in member/replaced-TIME.`,
+      [
+        ...minority.map(stopCommand),
+        ...minority.map(({ id }) => `etcdctl member remove ${id} --endpoints ${urls}`),
+        ...(hasAlarm ? [disarmCommand(majority)] : []),
+        ...rejoinCommands(minority, urls),
+      ],
+    ),
   };
 }
 

@@ -3,13 +3,7 @@
 // Neither a majority nor a revision proves which history the operator wants. So each one that has writes of
 // its own gets the commands that continue it, with what the others would lose.
 
-import {
-  JOIN_CREDENTIALS,
-  movedDirectory,
-  PLACEHOLDERS,
-  replaceCommands,
-  servingVoters,
-} from './commands.js';
+import { replaceCommands, servingVoters, withCommands } from './commands.js';
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
 import { CONDITION, recoverSteps } from './recovery-checks.js';
 import { HISTORIES_SECTION, labelOf, namesOf } from './wording.js';
@@ -96,23 +90,23 @@ function continuation(
   const others = rest.flat();
   const newer = rest.filter((one) => revisionOf(one) > revisionOf(side)).map(sideText);
   const warning = newer.length > 0 ? ` That includes newer data: ${newer.join('; ')}.` : '';
-  const loss = `The writes that only ${namesOf(others)} had then remain only in the moved directories.${warning} ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`;
+  const loss = `The writes that only ${namesOf(others)} had then remain only in member/replaced-TIME.${warning}`;
   const isListed = ({ id }: MemberFacts): boolean => side[0].memberIds?.includes(id) ?? true;
   const voters = members.filter((one) => isListed(one) && !one.isLearner);
   // Go etcd does not compare histories, so one leader may have followers on both sides.
   const keepsQuorum = 2 * voters.filter((one) => !others.includes(one)).length > voters.length;
   if (servingVoters(side).length > 0 && keepsQuorum) {
     const commands = replaceCommands(others, side, others.filter(isListed));
-    return { fix: `Replace ${namesOf(others)}. ${loss}`, commands };
+    return withCommands(`Replace ${namesOf(others)}. ${loss}`, commands);
   }
   const condition = members.every(({ status }) => status)
     ? 'Continue'
     : `First start the missing members, and run doctor again. ${CONDITION}, continue`;
-  const steps = recoverSteps([...side, ...others], movedDirectory(side[0]));
-  return {
-    fix: `${condition} from ${namesOf([side[0]])}. ${loss}`,
-    commands: steps.flatMap(({ commands }) => commands),
-  };
+  const steps = recoverSteps([...side, ...others], 'DATA_DIR');
+  return withCommands(
+    `${condition} from ${namesOf([side[0]])}. ${loss}`,
+    steps.flatMap(({ commands }) => commands),
+  );
 }
 
 /** Doctor has no status of these, or they are not in the member list. */

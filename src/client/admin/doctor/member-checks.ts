@@ -1,12 +1,6 @@
 // The checks of `diagnose` that concern the members: quorum, lag and versions.
 
-import {
-  firstStartCommand,
-  JOIN_CREDENTIALS,
-  servingVoters,
-  startCommand,
-  urlsOf,
-} from './commands.js';
+import { firstStartCommand, servingVoters, startCommand, urlsOf } from './commands.js';
 import {
   type ClusterFacts,
   hasLeader as isLed,
@@ -81,7 +75,7 @@ function margin(members: readonly MemberFacts[], hasLeader: boolean): Observatio
   return {
     severity: voters.length === 1 ? 'info' : 'warning',
     message,
-    fix: `For fault tolerance, run three voters. FLAGS give each new one its own name, URLs and data directory; ${JOIN_CREDENTIALS}:`,
+    fix: `For fault tolerance, run three voters. FLAGS give each new one its own name, URLs and data directory; --join may need --join-user and TLS flags:`,
     commands: Array(3 - voters.length).fill(
       `etcd FLAGS --join ${urlsOf(servingVoters(voters))}  # on a new host`,
     ),
@@ -113,12 +107,12 @@ function contact(
     const firstStart = firstStartCommand(facts, all);
     if (firstStart !== undefined) {
       const fix =
-        'It was added, but has never joined. Start it; FLAGS set its NAME, URLs and data directory, and include no --join:';
+        'It was added, but has never joined. After etcdctl member join, start it as usual. Otherwise FLAGS set its NAME, URLs and data directory, and include no --join:';
       return warn(text, fix, firstStart);
     }
     // Silence does not show that its data is lost. A replacement needs a quorum.
     const replace = hasLeader
-      ? ' If its log says that its data is damaged or of another history, or the data is lost, start it on an empty directory with --join and --join-replace instead. Keep the old directory: it may have writes that the others lack.'
+      ? ' If its log says that its data is damaged or of another history, or the data is lost, first run etcdctl member join on its data directory. That keeps the old files, which may have writes that the others lack.'
       : '';
     return warn(text, `Start it, but only with its data.${replace}`, startCommand(facts));
   }

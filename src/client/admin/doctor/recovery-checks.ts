@@ -3,15 +3,12 @@
 
 import { jsonTime } from '../../../wire/http-text.js';
 import {
-  JOIN_CREDENTIALS,
-  moveAsideCommand,
-  movedDirectory,
   onHostOf,
-  PLACEHOLDERS,
-  peerUrlsOf,
   rejoinCommands,
+  startCommand,
   stopCommand,
   urlsOf,
+  withCommands,
 } from './commands.js';
 import { canShareHistory, consistencyOf, type Position } from './consistency.js';
 import {
@@ -148,13 +145,15 @@ function advice(
   const [best] = survivors;
   const isArchiveAhead = archive !== undefined && archive.appliedIndex > best.status.committedIndex;
   const choice = isArchiveAhead ? 'the backup' : namesOf([best]);
-  const sources = [movedDirectory(best), ...(archive ? [archiveWords(archive)] : [])];
+  const sources = ['DATA_DIR', ...(archive ? [archiveWords(archive)] : [])];
   const hint = archive ? keyHint(archive) : BACKUP_HINT;
   const steps = recoverSteps(survivors, sources.join(' '), hint);
   return {
     member: best.id,
-    fix: `${CONDITION}, continue from ${choice}, which loses least.${hint} ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
-    commands: steps.flatMap(({ commands }) => commands),
+    ...withCommands(
+      `${CONDITION}, continue from ${choice}, which loses least.${hint}`,
+      steps.flatMap(({ commands }) => commands),
+    ),
     steps: [CONFIRMATION, ...steps],
   };
 }
@@ -167,13 +166,13 @@ export function restoreAdvice(
 ): Pick<Observation, 'fix' | 'commands'> {
   const votersFirst = [...members].sort((a, b) => Number(a.isLearner) - Number(b.isLearner));
   const source = archiveWords(archive);
-  return {
-    fix: `${introduction}. Stop if it does not verify, unless the latest state can still be restored.${keyHint(archive)} ${PLACEHOLDERS}; ${JOIN_CREDENTIALS}:`,
-    commands: [
+  return withCommands(
+    `${introduction}. Stop if it does not verify, unless the latest state can still be restored.${keyHint(archive)}`,
+    [
       onHostOf(votersFirst[0], `etcdutl backup verify ${source}`),
       ...recoverSteps(votersFirst, source).flatMap(({ commands }) => commands),
     ],
-  };
+  );
 }
 
 function archiveWords({ url, timeline, keyFile }: Source): string {
@@ -188,26 +187,21 @@ function keyHint({ keyFile }: Source): string {
 /** The new cluster begins on the first of them. */
 export function recoverSteps(members: readonly MemberFacts[], sources: string, hint = ''): Step[] {
   const [first, ...others] = members;
-  const named = { ...first, name: first.name || 'NAME' };
-  const target = [
-    '--data-dir DATA_DIR',
-    `--name ${shellWord(named.name)}`,
-    `--initial-advertise-peer-urls ${shellWord(peerUrlsOf(first).join())}`,
-  ].join(' ');
+  const recover = `etcdutl recover --in-place ${sources} --data-dir DATA_DIR`;
   const steps = [
     // Members that wait for the first one would elect a leader while it is down.
     { text: 'Stop the surviving members.', commands: [...others, first].map(stopCommand) },
     {
-      text: `Move the old data aside, and write a new cluster.${hint}`,
-      commands: [moveAsideCommand(first), onHostOf(first, `etcdutl recover ${sources} ${target}`)],
+      text: `Write a new cluster. The old data stays in the directory.${hint}`,
+      commands: [onHostOf(first, recover)],
     },
     {
-      text: 'If that succeeded, give DATA_DIR to the user that runs etcd, and start the member. Replacements for the lost members can then use --join.',
-      commands: [onHostOf(first, 'etcd FLAGS')],
+      text: 'If that succeeded, start the member. etcdctl member join then adds replacements for the lost members.',
+      commands: [startCommand(first)],
     },
     {
-      text: `Add the other survivors again, without their data; ${JOIN_CREDENTIALS}.`,
-      commands: rejoinCommands(others, [named], urlsOf([first])),
+      text: 'Add the other survivors again, without their data.',
+      commands: rejoinCommands(others, urlsOf([first])),
     },
   ];
   return steps.filter(({ commands }) => commands.length > 0);

@@ -9,7 +9,7 @@ import {
   defragCommands,
   disarmCommand,
   onHostOf,
-  PLACEHOLDERS,
+  withCommands,
   servingVoters,
   stopCommand,
   urlsOf,
@@ -178,10 +178,10 @@ function raiseQuota(members: readonly MemberFacts[]): Advice {
   const below = members.filter(
     ({ status }) => status && status.quotaBytes > 0 && status.quotaBytes < quota,
   );
-  return {
-    fix: `Raise the quota to ${sizeText(quota)} if the disks allow it, and keep the flag on every member. Or find keys to delete with etcdctl du, and compact. ${PLACEHOLDERS}:`,
-    commands: below.flatMap(restart),
-  };
+  return withCommands(
+    `Raise the quota to ${sizeText(quota)} if the disks allow it, and keep the flag on every member. Or find keys to delete with etcdctl du, and compact.`,
+    below.flatMap(restart),
+  );
 }
 
 /** The highest quota among the members, if every file fits it. */

@@ -1,7 +1,7 @@
 // What a finding of `etcdctl doctor` recommends.
 
 import type { VNode } from 'preact';
-import { PLACEHOLDERS } from '../../../client/admin/doctor/commands.js';
+import { placeholdersIn } from '../../../client/admin/doctor/commands.js';
 import type { Finding, Step } from '../../../client/admin/doctor/facts.js';
 import { Cited } from '../../ui/cited.js';
 import { Command } from '../../ui/copy.js';
@@ -34,7 +34,7 @@ function Steps({ steps }: { steps: readonly Step[] }): VNode {
           </li>
         ))}
       </ol>
-      <p class="quiet">{PLACEHOLDERS}.</p>
+      <p class="quiet">{placeholdersIn(steps.flatMap(({ commands }) => commands))}.</p>
     </>
   );
 }

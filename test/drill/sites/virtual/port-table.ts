@@ -103,7 +103,6 @@ export class Sockets implements Network {
   }
 
   connect(wanted: Address, options: ConnectOptions, done: Done<Connection>): void {
-    if (options.tls !== undefined) this.table.scheduler.unsupported('TLS');
     const remote = this.tcp(wanted);
     const { host, port } = remote;
     const { network, stacks, scheduler } = this.table;
@@ -117,6 +116,7 @@ export class Sockets implements Network {
       scheduler.world.after(network.drawLatencyUs(), () => {
         if (!this.border.isOpen()) return;
         const binding = [...stack.bindings].find(({ address }) => overlaps(address, remote));
+        if (binding !== undefined && options.tls !== undefined) scheduler.unsupported('TLS');
         if (binding !== undefined) this.establish(binding, remote, options, done);
         else fail(network.drawLatencyUs(), 'ECONNREFUSED', `connect ECONNREFUSED ${host}:${port}`);
       });

@@ -10,6 +10,7 @@ import { constants } from 'node:os';
 import { posix } from 'node:path';
 import stream from 'node:stream';
 import util from 'node:util';
+import yaml from 'yaml';
 import type { Registry } from '../../../../src/base/metrics.js';
 import * as hostInterfaces from '../../../../src/host/host.js';
 import type { S3Location } from '../../../../src/host/node/backup/s3-url.js';
@@ -114,6 +115,7 @@ function nodeModules(running: Running): Record<string, object> {
         sleep(running(), delayMs, options?.signal).then(() => value),
     },
     'node:util': util,
+    yaml,
   };
 }
 

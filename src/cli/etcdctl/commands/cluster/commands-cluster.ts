@@ -3,6 +3,7 @@
 import { CONSISTENCY } from '../keys/commands-keys.js';
 import type { CommandRow } from '../command-row.js';
 import { flag } from '../../../command/flag-row.js';
+import { LOCK_TIMEOUT } from '../../../etcdutl/snapshot-rows.js';
 
 const CLUSTER = flag('cluster', 'bool', 'use all endpoints from the cluster member list');
 
@@ -77,6 +78,10 @@ export const MOVE_LEADER: CommandRow = {
 const MEMBER_LIST_DESCRIPTION = `When --write-out is set to simple, this command prints out comma-separated member lists for each endpoint.
 The items in the lists are ID, Status, Name, Peer Addrs, Client Addrs, Is Learner.`;
 
+const MEMBER_JOIN_DESCRIPTION = `Run it on the member's machine. It removes the stopped member that has this name or peer URL,
+adds a learner, and keeps the old data in member/replaced-TIME.
+Then start the member with its usual configuration.`;
+
 export const MEMBER: CommandRow = {
   name: 'member',
   group: 'cluster',
@@ -92,6 +97,30 @@ export const MEMBER: CommandRow = {
         flag('learner', 'bool', 'indicates if the new member is raft learner'),
       ],
       load: async () => (await import('./member.js')).add,
+    },
+    {
+      name: 'join',
+      isExtension: true,
+      operandCount: 0,
+      summary: "Makes a stopped member's data directory a new member of the cluster",
+      description: MEMBER_JOIN_DESCRIPTION,
+      examples: '  etcdctl member join --endpoints 10.0.0.1:2379 --data-dir /var/lib/etcd',
+      flags: [
+        flag('data-dir', 'string', 'Data directory of the member; it may be empty', {
+          isRequired: true,
+        }),
+        flag('wal-dir', 'string', 'WAL directory, if the member has --wal-dir'),
+        flag('name', 'string', 'Name of the member to replace, if the directory is empty'),
+        flag('peer-urls', 'string', 'Peer URLs, if the member is new or has moved'),
+        flag(
+          'max-learners',
+          'int',
+          "The cluster's --max-learners, if no member reports it, as with Go etcd",
+          { standard: '1' },
+        ),
+        LOCK_TIMEOUT,
+      ],
+      load: async () => (await import('./member-join.js')).join,
     },
     {
       name: 'remove',

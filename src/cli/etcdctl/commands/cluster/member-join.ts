@@ -1,0 +1,70 @@
+// `member join`: the requests to the cluster. etcdutl/member-join.ts works on the directory.
+
+import type { Client } from '../../../../client/client.js';
+import { databaseSizeOf, learnerLimitOf } from '../../../../cluster/capacity.js';
+import type { RunningCluster } from '../../../../cluster/joining.js';
+import type { MembershipCall, MembershipCalls } from '../../../../server/boot/membership-calls.js';
+import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { requireFormat } from '../../../keys/key-text.js';
+import { fetchText, reasonOf } from '../../doctor/probe.js';
+import type { Invocation } from '../../invocation.js';
+
+/** Enough for an election, and for the 5 s that voters must have been connected. */
+const RETRIES_MS = 20_000;
+
+export async function join(call: Invocation): Promise<void> {
+  const { flags } = call;
+  if (flags.text('data-dir') === '') throw badArguments('--data-dir must not be empty');
+  requireFormat(flags, ['simple']);
+  const client = await call.connect(undefined);
+  const timeoutMs = flags.isGiven('command-timeout') ? call.limit.timeoutMs : RETRIES_MS;
+  const cluster = await list(client, true, timeoutMs).catch((error) => {
+    const advice =
+      'It needs the endpoints of a cluster with a quorum, and a user with the root role if authentication is enabled';
+    throw new Failure(ExitCode.error, `cannot join the cluster: ${reasonOf(error)}. ${advice}`);
+  });
+  const { runMemberJoin } = await import('../../../etcdutl/snapshot-commands.js');
+  const failure = await runMemberJoin(call, {
+    ...cluster,
+    endpoints: await call.endpoints(),
+    database: databaseSizeOf(await client.rpc.maintenance.status({}, { timeoutMs })),
+    learnersMax: await learnerLimit(call, cluster),
+    calls: callsOf(client),
+    timeoutMs,
+  });
+  if (failure !== undefined) throw new Failure(failure.exitCode, failure.message);
+}
+
+async function list(
+  client: Client,
+  linearizable: boolean,
+  timeoutMs: number,
+): Promise<RunningCluster> {
+  const { header, members } = await client.rpc.cluster.memberList({ linearizable }, { timeoutMs });
+  return { clusterId: header?.clusterId ?? 0n, members };
+}
+
+/** If no member reports it, the cluster is only known to accept the learners that it has, or one. */
+async function learnerLimit(call: Invocation, { members }: RunningCluster): Promise<number> {
+  const count = members.filter(({ isLearner }) => isLearner).length;
+  const urls =
+    count === 0 ? [] : [...(await call.endpoints()), ...members.flatMap((one) => one.clientUrls)];
+  const request = { target: '/metrics', timeoutMs: call.flags.durationMs('dial-timeout') };
+  const responses = await Promise.all(urls.map((url) => fetchText(call, url, request)));
+  const reported = learnerLimitOf(responses.map(String));
+  return reported ?? Math.max(count, call.flags.integer('max-learners'));
+}
+
+function callsOf(client: Client): MembershipCalls {
+  const { cluster } = client.rpc;
+  const settle = <Result>(request: Promise<Result>, call: MembershipCall<Result>): void => {
+    request.then(call.succeeded, (error) => call.failed(reasonOf(error)));
+  };
+  return {
+    list: (isLinearizable, call) => settle(list(client, isLinearizable, call.timeoutMs), call),
+    addLearner: (peerUrls, call) =>
+      settle(cluster.memberAdd({ peerUrls, isLearner: true }, { timeoutMs: call.timeoutMs }), call),
+    remove: (id, call) => settle(cluster.memberRemove({ id }, { timeoutMs: call.timeoutMs }), call),
+    close: () => undefined,
+  };
+}

@@ -1,0 +1,56 @@
+// Keeps a recovered member from starting beside the cluster that it succeeds, or beside another recovery.
+//
+// Once it serves, it stops each old member that reaches it (peer/raft-handler.ts). A refusal stores a
+// verdict, because a supervisor's restarts would otherwise succeed as soon as the others lack a leader.
+
+import { hex } from '../../base/units.js';
+import { storedMembers } from '../../cluster/membership.js';
+import {
+  clusterUrlsOf,
+  hasAddress,
+  storedPredecessors,
+  succeededAt,
+} from '../../cluster/predecessors.js';
+import type { Backend } from '../../storage/backend/backend.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
+import { storeVerdict } from '../../storage/verdict-file.js';
+import type { WalReplay } from '../../storage/wal/wal-replay.js';
+import type { Question } from '../consensus/ask-member.js';
+import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
+import type { BootstrapPorts } from './join.js';
+import { searchQuorum } from './quorum-search.js';
+
+export interface RecoveredMember {
+  readonly paths: DataDirPaths;
+  readonly replay: Pick<WalReplay, 'nodeId' | 'lastTerm' | 'lastIndex'>;
+  readonly backend: Backend;
+}
+
+/** Returns undefined if there is nothing to check. Otherwise it calls `done` once, later. */
+export function guardFirstStart(
+  ports: BootstrapPorts,
+  { paths, replay, backend }: RecoveredMember,
+  done: (refusal: string | undefined) => void,
+): Question | undefined {
+  // Its first election writes an entry of a later term.
+  if (replay.lastTerm > 1 || !ports.member.checksRestore) return undefined;
+  const ownUrls = storedMembers(backend).flatMap(({ peerUrls }) => peerUrls);
+  const oldUrls = clusterUrlsOf(succeededAt(ownUrls, storedPredecessors(backend)));
+  const others = oldUrls
+    .filter((url) => !hasAddress(ownUrls, url))
+    .map((url) => ({ id: 0n, name: url, peerUrls: [url] }));
+  if (others.length === 0) return undefined;
+  const refuse = (cause: string): void => {
+    const reason = `this recovered member would start a second cluster: ${cause}. To keep that cluster, ${JOIN_ADVICE}. To continue with the recovered data, stop its members first. If it is unrelated, also pass --restore-check=false once`;
+    done(storeVerdict(ports.host.disk, paths, reason).message);
+  };
+  const search = { ...replay, clusterId: undefined, others, isInPlace: true, revision: 0 };
+  return searchQuorum(ports, search, (result) => {
+    if (result === undefined) done(undefined);
+    else if ('rival' in result) refuse(`the member at ${result.rival.name} was recovered too`);
+    else {
+      const names = result.members.map(({ id, name }) => name || hex(id)).join(', ');
+      refuse(`cluster ${hex(result.clusterId)} (${names}) has a quorum at an old member's address`);
+    }
+  });
+}

@@ -1,0 +1,42 @@
+// member/swap records that `etcdutl recover --in-place` or `etcdctl member join` has replaced the files of
+// this directory, or has begun to. The new member deletes it when it serves. Every function throws DiskError.
+
+import type { DatabaseSize } from '../../cluster/capacity.js';
+import type { Disk } from '../../host/host.js';
+import { type DataDirPaths, entryPath } from '../../storage/datadir.js';
+import { readCheckedJson, writeCheckedJson } from '../../storage/small-file.js';
+
+export interface SwapRecord {
+  readonly phase: 'moving' | 'installing' | 'done';
+  /** The name of the directory that has the old files. */
+  readonly movesTo: string;
+  /** As the command was given it. */
+  readonly walDir: string;
+  /** The CRC of the arguments, and whether the source had lost data. */
+  readonly recovery?: { readonly argumentsCrc: number; readonly hasLoss: boolean };
+  readonly join?: PreparedJoin;
+}
+
+/** The cluster as it was when the learner was added. IDs are hexadecimal. */
+export interface PreparedJoin {
+  readonly clusterId: string;
+  readonly memberId: string;
+  /** The JSON of the peer endpoint /members. */
+  readonly members: string;
+  readonly database: DatabaseSize;
+}
+
+export function readSwap(disk: Disk, paths: DataDirPaths): SwapRecord | 'damaged' | undefined {
+  return readCheckedJson(disk, entryPath(paths, 'swap'));
+}
+
+export function writeSwap(disk: Disk, paths: DataDirPaths, record: SwapRecord): void {
+  writeCheckedJson(disk, entryPath(paths, 'swap'), record);
+}
+
+export function removeSwap(disk: Disk, paths: DataDirPaths): void {
+  const path = entryPath(paths, 'swap');
+  if (disk.stat(path) === undefined) return;
+  disk.removeNow(path);
+  disk.syncDirectoryNow(paths.memberDir);
+}

@@ -1,0 +1,132 @@
+// A recovery never leaves two clusters that reach each other.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findOracles } from '../../harness/oracles.js';
+import { realSite } from '../sites/real/real-site.js';
+import {
+  assertStopped,
+  bootOldMembersAtEveryStep,
+  collect,
+  IN_PLACE,
+  lostCluster,
+  recoverInPlace,
+  recoverLine,
+  recoverOn,
+  rejoin,
+} from './recoveries.js';
+import { play, story } from './stage.js';
+
+story('old members boot at every step', (stage) => bootOldMembersAtEveryStep(stage, 'current'));
+
+test('old members of Go etcd boot at every step', { skip: !findOracles() }, async () => {
+  await play(await realSite(['current', 'go']), (stage) => bootOldMembersAtEveryStep(stage, 'go'));
+});
+
+story('a recovery beside a quorum is refused, also when that has gone later', async (stage) => {
+  const [a, b, c] = await lostCluster(stage);
+  await stage.start([b, c]);
+  await a.run(IN_PLACE);
+  a.start();
+  const { error } = await a.refuses(/would start a second cluster/);
+  assert.match(error, /To keep that cluster, run "etcdctl member join"/);
+  await b.run('etcdctl put late in-the-old-cluster');
+  await c.stop();
+  a.start();
+  await a.refuses(/stopped itself/);
+  await stage.start([c]);
+  await rejoin(a, b);
+  assert.equal(await a.get('late'), 'in-the-old-cluster');
+  await a.run('etcdctl doctor');
+});
+
+story('the old majority keeps its files, and its message gives the way back', async (stage) => {
+  const [a, b, c] = await lostCluster(stage);
+  await recoverInPlace(a);
+  await a.stop();
+  await stage.start([b, c]);
+  await b.run('etcdctl put late in-the-old-cluster');
+  const files = b.machine.list('data/member').filter((name) => !name.endsWith('.tmp'));
+  await stage.start([a]);
+  await assertStopped([b, c]);
+  assert.deepEqual(b.machine.list('data/member'), files);
+  for (const { log } of [a, b, c])
+    assert.match(log, /stop all recovered members, start the old ones, and run that command/);
+  assert.ok(b.log.includes(`the member at ${a.peerUrl} continues this cluster`));
+  assert.doesNotMatch(b.log, /must be removed/);
+
+  await a.stop();
+  await stage.start([b, c]);
+  await rejoin(a, b);
+  for (const host of [a, b, c]) assert.equal(await host.get('late'), 'in-the-old-cluster');
+});
+
+for (const delayMs of [0, 20_000]) {
+  story(`of two survivors that recover ${delayMs} ms apart, one starts`, async (stage) => {
+    const [a, b] = await lostCluster(stage);
+    for (const host of [b, a]) await host.run(IN_PLACE);
+    a.start();
+    await stage.site.sleep(delayMs);
+    b.start();
+    await stage.until(() => [a, b].some((host) => host.process.exitCode === 1), b);
+    const [winner, loser] = a.process.exitCode === 1 ? [b, a] : [a, b];
+    await loser.refuses(/would start a second cluster/);
+    await stage.serving([winner]);
+    await rejoin(loser, winner);
+    assert.equal(await loser.get('late'), 'on-two');
+  });
+}
+
+story('a clone stops nobody, also when it is recovered again in place', async (stage) => {
+  const [a, b, c] = await lostCluster(stage);
+  const [clone] = stage.hosts('d');
+  collect([a], clone);
+  await stage.start([a, b, c]);
+  assert.match(await recoverOn(clone, 'a'), /stops none of them/);
+  await clone.stop();
+  await recoverInPlace(clone, 'a');
+  await clone.stop();
+
+  // Not even if it listens where they dial.
+  await a.stop();
+  a.moveAside();
+  await a.run(recoverLine(clone, 'early.db'));
+  await stage.start([a]);
+  await b.logged(/cluster ID mismatch/);
+  await b.run('etcdctl put key still-serving');
+});
+
+story('members that the source does not list stop too, after two recoveries', async (stage) => {
+  const [a, b, c] = stage.hosts('abc');
+  await stage.bootstrap([a]);
+  await a.run('etcdctl snapshot save alone.db');
+  for (const host of [b, c]) await stage.join(host, a);
+  await stage.stop([a, b, c]);
+  await recoverOn(a, 'alone.db');
+  await a.stop();
+  await recoverInPlace(a);
+  for (const host of [b, c]) host.start();
+  await assertStopped([b, c]);
+});
+
+story('the members of an earlier recovery stop, although it is no source', async (stage) => {
+  const [a, b, c] = await lostCluster(stage);
+  await recoverInPlace(a);
+  for (const host of [b, c]) await rejoin(host, a);
+  await stage.stop([a, b, c]);
+  assert.match(await recoverInPlace(a, 'early.db'), /It was not a source/);
+  for (const host of [b, c]) host.start();
+  await assertStopped([b, c]);
+});
+
+story('--restore-check=false starts beside a quorum, and stops nobody', async (stage) => {
+  const [a, b, c] = await lostCluster(stage);
+  await stage.start([b, c]);
+  await a.run(IN_PLACE);
+  a.start();
+  const { error } = await a.refuses(/would start a second cluster/);
+  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  await stage.start([a], '--restore-check=false');
+  await b.logged(/cluster ID mismatch/);
+  for (const host of [a, b]) await host.run('etcdctl put key apart');
+});
