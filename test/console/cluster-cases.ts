@@ -220,8 +220,8 @@ export const CLUSTER_CASES: Cases = {
       await page.read('.incident', 'reaches 1 of 3 voters'),
       // Only the stage with authentication has a backup.
       hasAuth
-        ? /Restart the members.*Member a has revision \d+.*etcdutl recover DATA_DIR\.\w+ file:/s
-        : /Restart the members.*Member a has revision \d+.*If there is a backup.*etcdutl recover DATA_DIR/s,
+        ? /Restart the members.*Member a has revision \d+.*etcdutl recover --in-place DATA_DIR file:/s
+        : /Restart the members.*Member a has revision \d+.*If there is a backup.*etcdutl recover --in-place DATA_DIR/s,
     );
     assert.equal(
       await page.read('.incident .steps li:last-child code'),

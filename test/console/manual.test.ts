@@ -50,7 +50,7 @@ async function withoutQuorum(t: TestContext, browser: Browser): Promise<void> {
     await page.assertAccessible();
     await finding.getByRole('link', { name: PROCEDURE }).click();
     await assertShows(page, PROCEDURE);
-    assert.match(await page.read('.manual section:focus'), /etcdutl recover OLD_DATA_DIR/);
+    assert.match(await page.read('.manual section:focus'), /etcdutl recover --in-place DATA_DIR/);
     assert.equal(await page.read('.pulse'), 'No quorum');
   });
 

@@ -66,5 +66,5 @@ test('a member that has lost acknowledged entries does not restart to vote witho
   assert.match(member.fatal.message, /^tocommit\(\d+\) is out of range/);
   member.abandon();
   member.start();
-  assert.match(member.refusal, /lacks entries that it acknowledged.*--join-replace/);
+  assert.match(member.refusal, /lacks entries that it acknowledged.*member join/);
 });

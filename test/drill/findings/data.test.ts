@@ -5,7 +5,7 @@ import { stop } from '../operator/actions.js';
 import { enableAuth } from '../procedures/configuration.js';
 import { MANY_LEARNERS, scenario } from './cluster.js';
 
-const DESTRUCTIVE = /member remove|force-new|compaction --|mv DATA_DIR|alarm disarm/;
+const DESTRUCTIVE = /member remove|force-new|compaction --|member join|alarm disarm/;
 const commandsOf = (findings) => findings.flatMap(({ commands = [] }) => commands).join('\n');
 
 scenario(

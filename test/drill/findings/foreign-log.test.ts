@@ -26,18 +26,18 @@ scenario(
     await cluster.client.kv.put('written', 'alone');
     signalPeers('SIGCONT');
 
-    await assertRefuses(/belongs to another history.*--join-replace/);
+    await assertRefuses(/belongs to another history.*member join/);
     await cluster.finds(/Member m1 .* is unreachable/);
     // The second refusal needs no leader.
     signalPeers('SIGSTOP');
     await startMember(cluster.world, start(first));
-    await assertRefuses(/in an earlier run: .* another history.*--join-replace/);
+    await assertRefuses(/in an earlier run: .* another history.*member join/);
     signalPeers('SIGCONT');
 
     await cluster.follow({
       commands: [
-        'mv DATA_DIR DATA_DIR.old  # on member m1',
-        `etcd FLAGS --join ${peers[0].clientUrl} --join-replace  # on member m1`,
+        `etcdctl member join --endpoints ${peers[0].clientUrl} --data-dir DATA_DIR  # on member m1`,
+        'systemctl start etcd  # on member m1',
       ],
     });
     await cluster.assertRecovered();

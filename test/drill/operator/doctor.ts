@@ -5,7 +5,16 @@ import type { Finding } from '../../../src/client/admin/doctor/facts.js';
 import { outputOf } from '../../harness/program-output.js';
 import { read } from '../checks/traffic.js';
 import { Violated } from '../violation.js';
-import { type Action, etcdctl, etcdutl, install, sleep, start, stop } from './actions.js';
+import {
+  type Action,
+  etcdctl,
+  etcdutl,
+  install,
+  moveAside,
+  sleep,
+  start,
+  stop,
+} from './actions.js';
 import { type Flags, flagsOf, type Host, USUAL_FLAGS } from './host.js';
 import { connected, finish, launch } from './programs.js';
 import {
@@ -84,6 +93,7 @@ function parseCommand(world: World, line: string, verbatim?: Verbatim): Action[]
     return [start(host, { isBackground: true })];
   if (command === 'systemctl stop etcd') return [stop(host)];
   if (/^cp (NEW_|CURRENT_FILE)/.test(command)) return [install(host)];
+  if (program === 'mv') return [moveAside(host)];
   if (program === 'rm')
     return [{ kind: 'delete', host, path: args[1].replace('DATA_DIR', host.dataDir) }];
   if (program === 'sleep') return [sleep(host, Number(args[0]))];

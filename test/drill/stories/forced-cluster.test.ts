@@ -94,7 +94,7 @@ story('a second member is not forced beside the first', async (stage) => {
   b.start(FORCE);
   const { error } = await b.refuses(/would split the cluster, which continues .* on a$/);
   assert.deepEqual(files(), before);
-  assert.match(error, /move data aside and start with --join\b/);
+  assert.match(error, /remove the flag and run "etcdctl member join"/);
   await stage.join(b, a);
   await assertWhole([a, b]);
 });

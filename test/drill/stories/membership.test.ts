@@ -104,10 +104,7 @@ for (let nth = 1; nth <= 9; nth++)
     assert.equal((await a.members()).length, 2);
     await c.stop();
     if (!/during its repair/.test(c.log)) return;
-    assert.match(
-      (await c.refuses(/removed from the cluster/)).error,
-      /aside, and start with --join/,
-    );
+    assert.match((await c.refuses(/removed from the cluster/)).error, /etcdctl member join/);
     await stage.join(c, a);
   });
 

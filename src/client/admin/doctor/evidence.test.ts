@@ -7,7 +7,7 @@ import { diagnose } from './diagnose.js';
 import { collectHashes } from './hashes.js';
 import { Metrics } from './metrics-text.js';
 
-const DESTRUCTIVE = /member remove|compaction --|mv DATA_DIR|etcdutl recover/;
+const DESTRUCTIVE = /member remove|compaction --|member join|etcdutl recover/;
 const DOWN = { isUp: false };
 
 /** `damage` changes the hash from revision `damagedAt` on. */
@@ -207,9 +207,9 @@ for (const [name, [survivors, facts, expected]] of Object.entries({
     const all = [...survivors, DOWN, DOWN, DOWN];
     const { recovery, commands } = await findingsOf(all, { clusterId: 'c1', ...facts });
     const source = /continue from (.*), which loses least/.exec(recovery.fix)?.[1];
-    const host = /etcdutl recover DATA_DIR.*# on member (\w)/.exec(commands)?.[1];
+    const host = /etcdutl recover --in-place DATA_DIR.*# on member (\w)/.exec(commands)?.[1];
     assert.equal(host === undefined ? '' : `${source} on ${host}`, expected);
-    if (host && facts.archive) assert.match(commands, /recover DATA_DIR.a \S+ --timeline/);
+    if (host && facts.archive) assert.match(commands, /recover --in-place DATA_DIR \S+ --timeline/);
     if (expected === '') assert.match(recovery.fix, /^It is unknown/);
   });
 }
