@@ -15,7 +15,7 @@ import type { FlagValues } from '../command/flag-set.js';
 import { quote, systemWords } from '../command/go-text.js';
 import type { FlagSide, CommandContext } from './command-context.js';
 import { askPassword } from './password.js';
-import { proxyTunnels } from './proxy-tunnels.js';
+import { proxyTunnels } from '../../host/node/http/proxy-tunnels.js';
 import { SHARES_BYTES } from '../../client/calls/ownership.js';
 
 /** As etcd's client: a little more than the server takes by default. */

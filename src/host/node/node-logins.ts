@@ -1,6 +1,6 @@
 // The host's part of SCRAM and OIDC logins. `jose` is loaded with the first ID token.
 
-import type { createLocalJWKSet, JWK } from 'jose';
+import type { createLocalJWKSet, JWK, JWTVerifyOptions, JWTVerifyResult } from 'jose';
 import { isError } from '../../base/is-error.js';
 import type { IdTokenResult, IdTokenRules, Logins } from '../host.js';
 import { deriveKey } from './node-crypto.js';
@@ -60,12 +60,12 @@ class Provider {
 
   /** Returns undefined if newer keys might verify the token. */
   private async check(token: string): Promise<IdTokenResult | undefined> {
-    const { jwtVerify, errors } = await import('jose');
+    const { errors } = await import('jose');
     if (this.keys === undefined) return undefined;
     const { issuer, issuerAlias = issuer, audience, algorithms } = this.rules;
     const { published } = this;
     try {
-      const { payload, protectedHeader } = await jwtVerify(token, this.keys, {
+      const { payload, protectedHeader } = await verifyWithAny(token, this.keys, {
         issuer: [issuer, issuerAlias],
         audience,
         algorithms: [...algorithms],
@@ -142,6 +142,31 @@ class Provider {
     this.keys = (await import('jose')).createLocalJWKSet(keySet);
     this.published = new Map(keySet.keys.map((key) => [fingerprintOf(key), key.kid]));
     this.fetchedMs = performance.now();
+  }
+}
+
+/** If several keys match a token's header, jose leaves it to the caller to try them. */
+async function verifyWithAny(
+  token: string,
+  keys: ReturnType<typeof createLocalJWKSet>,
+  options: JWTVerifyOptions,
+): Promise<JWTVerifyResult> {
+  const { jwtVerify, errors } = await import('jose');
+  try {
+    return await jwtVerify(token, keys, options);
+  } catch (matches) {
+    if (!(matches instanceof errors.JWKSMultipleMatchingKeys)) throw matches;
+    for await (const key of matches) {
+      try {
+        return await jwtVerify(token, key, options);
+      } catch (error) {
+        // A TypeError rejects the key, such as an RSA key that is too short.
+        const isWrongKey =
+          error instanceof errors.JWSSignatureVerificationFailed || error instanceof TypeError;
+        if (!isWrongKey) throw error;
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed();
   }
 }
 

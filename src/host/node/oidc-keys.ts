@@ -2,15 +2,16 @@
 // Sources: OpenID Connect Discovery 1.0; Kubernetes pkg/serviceaccount (key IDs, discovery).
 
 import { createHash, createPublicKey } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { JSONWebKeySet, JWK } from 'jose';
 import { decodePem, encodePem, hasDamagedPemBlock } from '../../base/pem.js';
 import type { IdTokenRules } from '../host.js';
-import { socketLookup } from './dns/host-lookup.js';
+import { get } from './http/get-request.js';
 import { readTextFile } from './text-file.js';
-import { readCas } from './x509/system-cas.js';
 
 const FETCH_TIMEOUT_MS = 10_000;
+const REDIRECTS_MAX = 10;
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const DOCUMENT_BYTES_MAX = 1_048_576;
 const PUBLIC_LABELS = ['PUBLIC KEY', 'RSA PUBLIC KEY', 'CERTIFICATE'];
 
@@ -88,20 +89,28 @@ function pemKey(pem: string): JWK {
   return { ...(key.export({ format: 'jwk' }) as JWK), kid };
 }
 
-/** Unlike `fetch`, `get` accepts a list of CAs and a DNS lookup that can be abandoned. */
-async function fetchJson<T>(url: string, headers: { authorization?: string }): Promise<T> {
+/** A redirect cannot leave TLS, and does not take `headers` to another origin. */
+async function follow(start: URL, headers: OutgoingHttpHeaders): Promise<IncomingMessage> {
+  const deadlineMs = performance.now() + FETCH_TIMEOUT_MS;
+  let url = start;
+  for (let count = 0; count <= REDIRECTS_MAX; count++) {
+    const timeoutMs = Math.max(1, Math.ceil(deadlineMs - performance.now()));
+    const response = await get(url, url.origin === start.origin ? headers : {}, timeoutMs);
+    const { location } = response.headers;
+    const isRedirect = REDIRECT_STATUSES.includes(response.statusCode ?? 0);
+    if (!isRedirect || !location || !URL.canParse(location, url.href)) return response;
+    response.destroy();
+    const next = new URL(location, url);
+    if (!isTrustworthyUrl(next.href) || (url.protocol === 'https:' && next.protocol !== 'https:'))
+      throw new Error(`${url} redirects to ${next}, which is not an https URL`);
+    url = next;
+  }
+  throw new Error(`${start} redirects more than ${REDIRECTS_MAX} times`);
+}
+
+async function fetchJson<T>(url: string, headers: OutgoingHttpHeaders): Promise<T> {
   if (!isTrustworthyUrl(url)) throw new Error(`${url} is not an https URL`);
-  const isSecure = new URL(url).protocol === 'https:';
-  const { get } = isSecure ? await import('node:https') : await import('node:http');
-  const options = {
-    headers: { accept: '*/*', 'user-agent': 'etcd-ts', connection: 'close', ...headers },
-    ca: isSecure ? readCas().filter((pem) => pem !== '') : undefined,
-    lookup: socketLookup(),
-    signal: AbortSignal.timeout(FETCH_TIMEOUT_MS),
-  };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    get(url, options, resolve).on('error', reject);
-  });
+  const response = await follow(new URL(url), headers);
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of response) {

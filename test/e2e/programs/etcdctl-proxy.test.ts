@@ -3,11 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import http from 'node:http';
-import https from 'node:https';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -17,6 +13,7 @@ import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { freePort } from '../../harness/member-process.js';
 import { ROOT } from '../../harness/oracles.js';
+import { startProxy } from '../../harness/protocols/connect-proxy.js';
 
 const ETCDCTL = join(ROOT, 'bin', 'etcdctl');
 const PATIENT = ['--dial-timeout=30s', '--command-timeout=30s'];
@@ -25,28 +22,6 @@ function etcdctl(env, endpoint, ...args) {
   const options = { env: { PATH: process.env.PATH, ...env }, maxBuffer: 2 ** 24 };
   const all = [`--endpoints=${endpoint}`, ...PATIENT, ...args];
   return promisify(execFile)(ETCDCTL, all, options).catch((error) => error);
-}
-
-/** Tunnels to local ports only. `proxy.refuse` replaces the response. */
-async function startProxy(t, tls = undefined) {
-  const server = tls ? https.createServer(tls) : http.createServer();
-  const proxy = { host: '', targets: [], authorization: undefined, refuse: undefined };
-  server.on('connect', (request, client) => {
-    t.after(() => client.destroy());
-    client.on('error', () => undefined);
-    proxy.targets.push(request.url);
-    proxy.authorization = request.headers['proxy-authorization'];
-    if (proxy.refuse) return proxy.refuse(client);
-    const member = connect(Number(request.url.split(':').at(-1)), '127.0.0.1');
-    member.on('error', () => client.destroy());
-    client.on('close', () => member.destroy());
-    client.write('HTTP/1.1 200 OK\r\n\r\n');
-    client.pipe(member).pipe(client);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  t.after(() => server.close());
-  proxy.host = `127.0.0.1:${server.address().port}`;
-  return proxy;
 }
 
 test('etcdctl uses the proxy, except for loopback and NO_PROXY', async (t) => {

@@ -13,7 +13,7 @@ import { certificatesInUse } from '../../../rpc/tls/certificates-in-use.js';
 import { isAutoTls, nameComplaint, parseCertificate } from '../../../wire/x509/x509.js';
 import { tlsOf } from '../connect.js';
 import type { Invocation } from '../invocation.js';
-import { proxyTunnels } from '../proxy-tunnels.js';
+import { proxyTunnels } from '../../../host/node/http/proxy-tunnels.js';
 
 /** A URL, with its member and the flag for the certificate that it serves. */
 type Place = Pick<CertificateFacts, 'source' | 'flag' | 'member'>;

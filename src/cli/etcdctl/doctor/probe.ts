@@ -12,7 +12,7 @@ import type { Member, StatusResponse } from '../../../wire/gen/etcdserverpb.js';
 import { tlsOf } from '../connect.js';
 import { explain } from '../explain.js';
 import type { Invocation } from '../invocation.js';
-import { proxyTunnels } from '../proxy-tunnels.js';
+import { proxyTunnels } from '../../../host/node/http/proxy-tunnels.js';
 
 export interface Probe {
   readonly endpoint: string;

@@ -10,7 +10,7 @@ import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import { isError } from '../../../base/is-error.js';
 import { socketLookup } from '../dns/host-lookup.js';
-import { bypassesProxy, proxyOf, type Scheme } from './proxy-settings.js';
+import { bypassesProxy, proxyOf, type Scheme } from '../http/proxy-settings.js';
 
 /** What `http.request` and the AWS SDK use of an agent. */
 interface AgentLike {

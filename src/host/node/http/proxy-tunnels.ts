@@ -1,4 +1,4 @@
-// Connects etcdctl through the HTTP proxy that HTTPS_PROXY names, with the CONNECT method.
+// Connects through the HTTP proxy that HTTPS_PROXY names, with the CONNECT method.
 //
 // As in gRPC for Go, the variable applies to plaintext endpoints too, its uppercase name takes
 // precedence, and loopback addresses never use the proxy.
@@ -6,16 +6,15 @@
 
 import { connect, isIP, Socket } from 'node:net';
 import { unescape as percentDecode } from 'node:querystring';
-import { connect as connectTls } from 'node:tls';
-import { NetworkError } from '../../host/host.js';
-import { bypassesProxy, proxyOf } from '../../host/node/backup/proxy-settings.js';
-import type { OpenTunnel, TunnelDone } from '../../host/node/node-dial.js';
-import type { Surroundings } from './command-context.js';
+import { NetworkError } from '../../host.js';
+import { socketLookup } from '../dns/host-lookup.js';
+import type { OpenTunnel, TunnelDone } from '../node-dial.js';
+import { bypassesProxy, proxyOf } from './proxy-settings.js';
 
 const LOOPBACK = 'localhost,127.0.0.0/8,::1';
 
 /** Returns undefined if the environment names no proxy. */
-export function proxyTunnels(environment: Surroundings['environment']): OpenTunnel | undefined {
+export function proxyTunnels(environment: NodeJS.ProcessEnv): OpenTunnel | undefined {
   const { HTTPS_PROXY, NO_PROXY, no_proxy } = environment;
   const proxy = proxyOf('https', HTTPS_PROXY ? { HTTPS_PROXY } : environment);
   if (proxy === undefined) return undefined;
@@ -60,10 +59,14 @@ function openTunnel(proxy: URL, target: string, timeoutMs: number, done: TunnelD
 
 function dialProxy({ protocol, hostname, port }: URL): Socket {
   const host = hostname.replace(/^\[(.*)\]$/, '$1');
+  const lookup = socketLookup();
+  const servername = isIP(host) ? '' : host;
   const socket =
     protocol === 'https:'
-      ? connectTls({ host, port: Number(port || 443), servername: isIP(host) ? '' : host })
-      : connect({ host, port: Number(port || 80), allowHalfOpen: true });
+      ? process
+          .getBuiltinModule('node:tls')
+          .connect({ host, port: Number(port || 443), servername, lookup })
+      : connect({ host, port: Number(port || 80), allowHalfOpen: true, lookup });
   return socket.setNoDelay();
 }
 
