@@ -61,6 +61,12 @@ export class Tenants {
     return this.current().get(TENANTS_PREFIX + name);
   }
 
+  /** The tenant in whose keyspace the user's requests are served, if any. */
+  nameFor(username: string): string | undefined {
+    const tenant = this.areEnforced ? this.ofUser(username) : undefined;
+    return isEtcdError(tenant) ? undefined : tenant?.name;
+  }
+
   /** Undefined: the user has the root role or no tenant. An error: it may not access any data. */
   ofUser(username: string): Tenant | EtcdError | undefined {
     const roles = this.auth.rolesOf(username);

@@ -10,6 +10,7 @@ import { encodeTxnRequest, TxnRequestDescription } from '../../src/wire/gen/etcd
 import { startServer } from '../harness/built-server.js';
 import { GrpcConnection } from '../harness/protocols/grpc-call.js';
 import { temporaryFolder } from '../harness/folders.js';
+import { freePort } from '../harness/member-process.js';
 import { openClient } from '../harness/open-client.js';
 
 const SECRET = 'never-logged';
@@ -60,6 +61,27 @@ test('each request has a line with its user, keys, revision and result, and no s
       body,
     })
   ).text();
+  await root.rpc.auth.roleAdd({ name: 'app' });
+  await root.rpc.auth.roleGrantPermission({ name: 'app', perm: { permType: 'READ', key: 'r' } });
+  await root.rpc.tenant.tenantAdd({ name: 'shop', maxBytes: 5000, maxRps: 900 });
+  await root.rpc.tenant.tenantUpdate({ name: 'shop', maxKeys: 7, maxRps: -1 });
+  await root.rpc.tenant.tenantAddUser({ name: 'shop', user: 'guest' });
+  await guest.kv.put('own', SECRET);
+  await guest.watch('own').begun;
+  const headers = {
+    authorization: (await auth.authenticate({ name: 'guest', password: SECRET })).token,
+  };
+  for (const route of ['console/session', 'v3/kv/range'])
+    await (await fetch(`${member.clientUrl}/${route}`, { headers })).text();
+  const lease = await root.rpc.lease.leaseGrant({ ttl: 600 });
+  const [first, second] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+  const { cluster, maintenance } = root.rpc;
+  const { id } = (await cluster.memberAdd({ peerUrls: [`http://${first}`], isLearner: true }))
+    .member;
+  await cluster.memberUpdate({ id, peerUrls: [`http://${second}`] });
+  await assert.rejects(cluster.memberAdd({ peerUrls: [`http://ann:${SECRET}@${second}`] }), /URL/);
+  await assert.rejects(cluster.memberAdd({ peerUrls: Array(100).fill('\n'.repeat(2000)) }), /URL/);
+  await assert.rejects(maintenance.downgrade({ version: '1.0' }), /version/);
   await root.rpc.auth.userChangePassword({ name: 'root', password: SECRET });
   await member.stop();
 
@@ -79,6 +101,18 @@ test('each request has a line with its user, keys, revision and result, and no s
     ['Watch', { user: 'guest', key: 'w', result: 'PermissionDenied' }],
     ['Authenticate', { user: 'guest', result: 'InvalidArgument' }],
     ['Put', { user: 'root', key: 'web', revision: 6 }],
+    ['RoleGrantPermission', { name: 'app', perm: { permType: 0, key: 'r' } }],
+    ['TenantAdd', { tenant: undefined, name: 'shop', max_bytes: 5000, max_rps: 900 }],
+    ['TenantUpdate', { name: 'shop', max_bytes: undefined, max_keys: 7, max_rps: -1 }],
+    ['Put', { user: 'guest', tenant: 'shop', key: 'own' }],
+    ['Watch', { tenant: 'shop', key: 'own' }],
+    ['session', { tenant: 'shop' }],
+    ['Range', { tenant: 'shop', result: 'Unimplemented' }],
+    ['LeaseGrant', { TTL: 600, created_ID: lease.id.toString(16) }],
+    ['MemberAdd', { peerURLs: [`http://${first}`], isLearner: true, created_ID: id.toString(16) }],
+    ['MemberUpdate', { ID: id.toString(16), peerURLs: [`http://${second}`] }],
+    ['MemberAdd', { peerURLs_truncated: true, peerURLs_length: 100 }],
+    ['Downgrade', { action: 0, version: '1.0' }],
     ['UserChangePassword', { user: 'root', name: 'root' }],
   ] as const) {
     const matches = lines.filter(
@@ -89,6 +123,7 @@ test('each request has a line with its user, keys, revision and result, and no s
     assert.equal(matches.length, 1, `${method} ${JSON.stringify(fields)}\n${text}`);
     assert.match(`${matches[0].time} ${matches[0].address}`, /^\d{4}-.*Z 127\.0\.0\.1:\d+$/);
   }
+  assert.ok(text.split('\n').every((line) => line.length < 65_536));
   const times = lines.map(({ time }) => Date.parse(String(time)));
   assert.ok(times.every((time, i) => time >= (times[i - 1] ?? 0) && time <= Date.now()));
   for (const secret of [SECRET, btoa(SECRET), token, ',p=', '\u2028', '\u202e'])

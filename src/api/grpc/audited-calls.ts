@@ -77,6 +77,10 @@ function cancelCode(reason: string): StatusCode {
   return Object.values(Code).find((code) => codeName(code) === name) ?? Code.canceled;
 }
 
+function bytesOf(message: SentMessage): Uint8Array {
+  return message instanceof Uint8Array ? message : concatBytes(message);
+}
+
 function headOf(message: SentMessage): Uint8Array {
   if (message instanceof Uint8Array) return message;
   if (message.length === 1 || message[0]?.length >= HEAD_BYTES) return message[0];
@@ -94,6 +98,7 @@ class AuditedCall implements CallObserver, AuditEntry {
   private readonly call: ServerCall;
   private readonly method: MethodRecord;
   user: string;
+  tenant: string | undefined;
   isAnonymous: boolean;
   request: Uint8Array | undefined = undefined;
   fields = '';
@@ -125,12 +130,19 @@ class AuditedCall implements CallObserver, AuditEntry {
     const caller = callerOf(ports.server(), call);
     this.user = caller?.username ?? '';
     this.isAnonymous = caller === undefined;
+    this.tenant = this.findTenant();
+  }
+
+  private findTenant(): string | undefined {
+    const server = this.user === '' || this.isAnonymous ? undefined : this.ports.server();
+    return server?.isRunning() ? server.state.tenants.nameFor(this.user) : undefined;
   }
 
   noteUser(name: string): void {
     this.user = name;
     // The user of a login is only a claim until the login succeeds.
     this.isAnonymous = name === '' || this.method.access === 'nothing';
+    this.tenant = this.findTenant();
   }
 
   received(sizeBytes: number, message?: Uint8Array): void {
@@ -160,8 +172,10 @@ class AuditedCall implements CallObserver, AuditEntry {
       this.revision = revisionOf(head);
       if (this.description === TxnRequestDescription)
         this.fields = `,"succeeded":${head[2 + head[1]] === SUCCEEDED_TAG}`;
+      const id = this.method.createdId?.(this.method.response.decode(bytesOf(message)));
+      if (id !== undefined) this.fields = `,"created_ID":"${id.toString(16)}"`;
     } else if (this.watches?.length && sizeBytes <= WATCH_CREATED_BYTES_MAX) {
-      this.recordWatch(message instanceof Uint8Array ? message : concatBytes(message));
+      this.recordWatch(bytesOf(message));
     }
   }
 
@@ -169,14 +183,23 @@ class AuditedCall implements CallObserver, AuditEntry {
     const { created, canceled, cancelReason, header } = decodeWatchResponse(response);
     if (!created) return;
     if (!canceled) this.identifyAgain();
-    const { peer, path, user, isAnonymous } = this;
+    const { peer, path, user, tenant, isAnonymous } = this;
     const watch = {
       request: this.watches?.shift(),
       description: WatchCreateRequestDescription,
       recorded: this.recorded,
     };
     this.ports.log.record(
-      { peer, path, user, isAnonymous, ...watch, fields: '', revision: header?.revision ?? 0 },
+      {
+        peer,
+        path,
+        user,
+        tenant,
+        isAnonymous,
+        ...watch,
+        fields: '',
+        revision: header?.revision ?? 0,
+      },
       canceled ? { code: cancelCode(cancelReason), message: cancelReason } : OK,
       canceled,
     );
@@ -203,5 +226,6 @@ class AuditedCall implements CallObserver, AuditEntry {
     if (caller === undefined) return;
     this.isAnonymous = false;
     this.user ||= caller.username;
+    this.tenant = this.findTenant();
   }
 }

@@ -40,7 +40,8 @@ export function auditRequest(
   const user = isEtcdError(identity) ? '' : identity.username;
   const isAnonymous = user === '' && server.state.auth.isEnabled;
   const request = { request: undefined, description: undefined, fields, revision: 0 };
-  const entry = { peer: caller.peer, path, user, isAnonymous, ...request };
+  const tenant = server.state.tenants.nameFor(user);
+  const entry = { peer: caller.peer, path, user, tenant, isAnonymous, ...request };
   audit.record(entry, status, status.code !== Code.ok);
 }
 
@@ -51,6 +52,7 @@ export class UserRequest {
   private readonly ports: UserPorts;
   private readonly route: string;
   private identity: Identity | undefined;
+  private tenant: string | undefined;
   private isRecorded = false;
   private cancel: (() => void) | undefined;
 
@@ -73,6 +75,7 @@ export class UserRequest {
       else if (identity === NOBODY && server.state.auth.isEnabled) done(Errors.userEmpty);
       else {
         this.identity = identity;
+        this.tenant = server.state.tenants.nameFor(identity.username);
         done(refusalOf(server, identity, need) ?? identity);
       }
     });
@@ -91,6 +94,7 @@ export class UserRequest {
         peer: this.exchange.peer,
         path: this.route,
         user: this.identity?.username ?? '',
+        tenant: this.tenant,
         isAnonymous: this.identity === undefined,
         request: undefined,
         description: undefined,

@@ -85,6 +85,7 @@ const RULES = {
     access: 'late user',
     backpressure: 'none',
     audit: ['ID', 'TTL'],
+    createdId: ({ id }) => id,
     tenant: 'custom',
   },
   'Lease.LeaseRevoke': { access: 'user', backpressure: 'none', audit: ['ID'], tenant: 'custom' },
@@ -104,9 +105,14 @@ const RULES = {
   },
   'Lease.LeaseLeases': { access: 'keys', backpressure: 'handler', audit: [], tenant: 'custom' },
 
-  'Cluster.MemberAdd': { access: 'late root', backpressure: 'none', audit: [] },
+  'Cluster.MemberAdd': {
+    access: 'late root',
+    backpressure: 'none',
+    audit: ['peerURLs', 'isLearner'],
+    createdId: ({ member }) => member?.id,
+  },
   'Cluster.MemberRemove': { access: 'root', backpressure: 'none', audit: ['ID'] },
-  'Cluster.MemberUpdate': { access: 'root', backpressure: 'none', audit: ['ID'] },
+  'Cluster.MemberUpdate': { access: 'root', backpressure: 'none', audit: ['ID', 'peerURLs'] },
   // Clients probe a member's health with it.
   'Cluster.MemberList': {
     access: 'late user',
@@ -142,7 +148,7 @@ const RULES = {
     whenUnavailable: 'serves',
   },
   'Maintenance.MoveLeader': { access: 'root', backpressure: 'none', audit: ['targetID'] },
-  'Maintenance.Downgrade': { access: 'root', backpressure: 'none', audit: ['action'] },
+  'Maintenance.Downgrade': { access: 'root', backpressure: 'none', audit: ['action', 'version'] },
 
   'Auth.AuthEnable': { access: 'entry', backpressure: 'none', audit: [] },
   'Auth.AuthDisable': { access: 'entry', backpressure: 'none', audit: [] },
@@ -254,8 +260,16 @@ const RULES = {
     whenUnavailable: 'serves',
   },
 
-  'Tenant.TenantAdd': { access: 'root', backpressure: 'wait', audit: ['name'] },
-  'Tenant.TenantUpdate': { access: 'root', backpressure: 'none', audit: ['name'] },
+  'Tenant.TenantAdd': {
+    access: 'root',
+    backpressure: 'wait',
+    audit: ['name', 'max_bytes', 'max_keys', 'max_rps'],
+  },
+  'Tenant.TenantUpdate': {
+    access: 'root',
+    backpressure: 'none',
+    audit: ['name', 'max_bytes', 'max_keys', 'max_rps'],
+  },
   'Tenant.TenantGet': { access: 'root', backpressure: 'wait', audit: ['name'] },
   'Tenant.TenantList': { access: 'root', backpressure: 'wait', audit: [] },
   'Tenant.TenantDelete': { access: 'root', backpressure: 'none', audit: ['name'] },

@@ -13,6 +13,8 @@ const RENAMED: Readonly<Record<string, string>> = {
   revision: 'request_revision',
 };
 const TEXT_LENGTH_MAX = 1024;
+const URLS_MAX = 8;
+const URL_LENGTH_MAX = 300;
 const NEEDS_ESCAPING = /[^ !#-[\]-~]/;
 /** A final NUL is usual in the bounds of a range of text keys. */
 const BINARY = /\0./s;
@@ -46,7 +48,17 @@ function scalarField(name: string, value: unknown, isKey: boolean): string {
   return typeof value === 'bigint' ? `,"${name}":"${value.toString(16)}"` : `,"${name}":${value}`;
 }
 
+/** A rejected URL may contain a password. */
+function urlsField(name: string, urls: readonly string[]): string {
+  const kept = urls.slice(0, URLS_MAX).map((url) => url.replace(/^(\w+:\/\/)?.*@/s, '$1'));
+  const isCut = urls.length > URLS_MAX || kept.some((url) => url.length > URL_LENGTH_MAX);
+  const mark = isCut ? `,"${name}_truncated":true,"${name}_length":${urls.length}` : '';
+  return `,"${name}":[${kept.map((url) => printableJson(url.slice(0, URL_LENGTH_MAX)))}]${mark}`;
+}
+
 export function recordedField({ name, kind }: FieldDescription, value: unknown): string {
+  // Peer URLs are the only list of scalars that a record names.
+  if (Array.isArray(value)) return urlsField(name, value);
   return scalarField(RENAMED[name] ?? name, value, kind === 'key');
 }
 

@@ -24,6 +24,8 @@ export interface AuditEntry {
   /** The gRPC method or the HTTP route; never text from the client. */
   readonly path: string;
   readonly user: string;
+  /** The user's tenant, to which the request's keys are relative. */
+  readonly tenant: string | undefined;
   /** Authentication is enabled, and the client has not proven an identity. */
   readonly isAnonymous: boolean;
   /** It is decoded only if its line is written. */
@@ -62,7 +64,10 @@ export class AuditLog {
   private readonly anonymous: RejectionLimit;
   private readonly rejected: RejectionLimit;
   /** The fields that a connection's calls usually share. */
-  private readonly callers = new WeakMap<Peer, { user: string; path: string; text: Uint8Array }>();
+  private readonly callers = new WeakMap<
+    Peer,
+    Pick<AuditEntry, 'user' | 'tenant' | 'path'> & { text: Uint8Array }
+  >();
   private second = -1;
   private timeText: Uint8Array = EMPTY_BYTES;
 
@@ -97,15 +102,16 @@ export class AuditLog {
 
   /** Returns the size of the line. */
   private write(entry: AuditEntry, fields: string, result: Uint8Array): number {
-    const { peer, path, user, request } = entry;
+    const { peer, path, user, tenant, request } = entry;
     let caller = this.callers.get(peer);
-    if (caller?.user !== user || caller.path !== path) {
+    if (caller?.user !== user || caller.tenant !== tenant || caller.path !== path) {
       const text = [
         textField('user', user),
+        tenant === undefined ? '' : textField('tenant', tenant),
         textField('address', addressOf(peer)),
         `,"method":"${path}"`,
       ].join('');
-      caller = { user, path, text: utf8(text) };
+      caller = { user, tenant, path, text: utf8(text) };
       this.callers.set(peer, caller);
     }
     const { buffer } = this.sink;

@@ -56,10 +56,12 @@ export class RequestFields {
     let text = '';
     for (const field of description.fields) {
       const value: unknown = Reflect.get(message, field.property);
-      if (!value) continue;
       if (field.message === undefined) {
-        if (this.recorded.includes(field.name)) text += this.charge(recordedField(field, value));
-      } else {
+        // An enum's zero is a choice like the others, such as READ.
+        const isSet = value || field.type === 'enum';
+        if (isSet && this.recorded.includes(field.name))
+          text += this.charge(recordedField(field, value));
+      } else if (value) {
         text += this.charge(`,"${field.name}":`);
         text += Array.isArray(value)
           ? this.list(field.message(), value, depth + 1)
