@@ -31,6 +31,7 @@ import {
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { answer, endWithCall } from './answers.js';
 import { callerRefusal, writeFor } from './callers.js';
+import { grantPermission } from './grant-permission.js';
 import type { Handler, Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
 import { writeTraced } from './traced-work.js';
@@ -70,7 +71,12 @@ export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
     'Auth.UserRevokeRole': plain(RequestKind.authUserRevokeRole),
     'Auth.RoleGet': plain(RequestKind.authRoleGet),
     'Auth.RoleList': plain(RequestKind.authRoleList),
-    'Auth.RoleGrantPermission': plain(RequestKind.authRoleGrantPermission),
+    'Auth.RoleGrantPermission': (call, { name: role, perm: permission }, bytes) => {
+      const done: Answer = (outcome) => reply(server, call, outcome);
+      if (permission === undefined)
+        propose(server, call, RequestKind.authRoleGrantPermission, bytes);
+      else grantPermission(server, call, { role, permission, bytes }, done);
+    },
     'Auth.RoleRevokePermission': plain(RequestKind.authRoleRevokePermission),
     'Auth.AuthDisable': guarded(RequestKind.authDisable, (tenants) =>
       tenants.validateAuthDisable(),

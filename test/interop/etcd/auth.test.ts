@@ -185,6 +185,19 @@ for (const { kind, grows } of TOKENS) {
       const reason = await reasonOf(connect(url, tokens[0]).kv.put('a1', url));
       assert.equal(reason, grows === 'old' ? 'authOldRevision' : 'none');
     }
+    // Go etcd alone would keep `readwrite` for the second range of this key.
+    for (const permType of [2, 0]) {
+      const { rpc } = connect(urls[0], await login(urls[0], 'root'));
+      await rpc.auth.roleGrantPermission({
+        name: 'a',
+        perm: { permType, key: 'a', rangeEnd: 'd' },
+      });
+    }
+    for (const url of urls) {
+      const ann = connect(url, await login(url, 'ann'));
+      assert.equal(await reasonOf(ann.kv.put('c', url)), 'permissionDenied');
+      assert.equal(await reasonOf(ann.kv.get('c')), 'none');
+    }
     await root.rpc.auth.authDisable({});
     // Others may hear of it later than the member that was told.
     await Promise.all(cluster.members.map((member) => member.untilServing()));
