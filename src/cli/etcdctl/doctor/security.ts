@@ -3,11 +3,10 @@
 
 import { hex } from '../../../base/units.js';
 import { hasLeader, type MemberFacts } from '../../../client/admin/doctor/facts.js';
-import {
-  type ListenerFacts,
-  type MemberSecurity,
-  type SecurityFacts,
-  servesRemoteClients,
+import type {
+  ListenerFacts,
+  MemberSecurity,
+  SecurityFacts,
 } from '../../../client/admin/doctor/security-checks.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import type { Client } from '../../../client/client.js';
@@ -39,7 +38,7 @@ export async function readSecurity(
     }),
   );
   // AuthStatus needs a quorum.
-  const asks = members.some(servesRemoteClients) && hasLeader(cluster.members);
+  const asks = hasLeader(cluster.members);
   return { members, isAuthEnabled: asks ? await readAuth(cluster) : undefined };
 }
 

@@ -34,3 +34,24 @@ test('a port that admits any client is named, and the advice excepts Kubernetes'
     /^warning Authentication is disabled.* connect to m1 has.*except under Kubernetes.*auth setup/,
   );
 });
+
+test('with authentication, a peer port without certificates is reported, also a local one', () => {
+  for (const [tls, isExposed, isAuthEnabled, expected] of [
+    ['none', true, true, /^info The peer port of m .* although authentication is enabled\.$/],
+    ['ignored', true, true, /^info The peer port.*,info The peer TLS flags/],
+    ['server', true, true, /^info The peer port of m requires no certificate/],
+    ['none', false, true, /^info .*any local process .* although authentication is enabled\.$/],
+    ['mutual', true, true, /^ok/],
+    ['unknown', true, true, /^info Not checked/],
+    ['none', true, false, /^info .* all data\.$/],
+    ['none', false, false, /^ok/],
+  ]) {
+    const listeners = [{ kind: 'peer', isExposed, tls }];
+    const members = [{ member: { id: '1', name: 'm' }, isReported: true, listeners }];
+    const findings = security({ members, isAuthEnabled }, false);
+    assert.match(
+      findings.map(({ severity, message }) => `${severity} ${message}`).join(),
+      expected,
+    );
+  }
+});

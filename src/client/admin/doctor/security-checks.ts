@@ -30,6 +30,7 @@ interface Rule {
   /** Receives a member's listeners of that kind. */
   readonly applies: (listeners: readonly ListenerFacts[]) => boolean;
   readonly message: (names: string) => string;
+  readonly bypassesAuth?: true;
   readonly fix?: string;
 }
 
@@ -37,6 +38,9 @@ const exposed =
   (...modes: ListenerFacts['tls'][]): Rule['applies'] =>
   (listeners) =>
     listeners.some(({ isExposed, tls }) => isExposed && modes.includes(tls));
+
+const PEER_TLS_FIX = 'Follow "Enable peer TLS without downtime" in docs/operating/CLUSTER.md.';
+const DESPITE_AUTH = 'It can do so although authentication is enabled.';
 
 const RULES: readonly Rule[] = [
   {
@@ -50,13 +54,15 @@ const RULES: readonly Rule[] = [
     applies: exposed('none', 'ignored'),
     message: (names) =>
       `The peer port of ${names} is plaintext and unauthenticated, so any host that reaches it can read and change all data.`,
-    fix: 'Follow "Enable peer TLS without downtime" in docs/operating/CLUSTER.md.',
+    bypassesAuth: true,
+    fix: PEER_TLS_FIX,
   },
   {
     kind: 'peer',
     applies: exposed('server'),
     message: (names) =>
       `The peer port of ${names} requires no certificate, so any host that reaches it can read and change all data.`,
+    bypassesAuth: true,
     fix: 'Use --certs-dir, or --peer-trusted-ca-file and --peer-client-cert-auth without --peer-auto-tls.',
   },
   {
@@ -78,12 +84,23 @@ export function security(facts: SecurityFacts, isStrict: boolean): Observation[]
   const severity = isStrict ? 'warning' : 'info';
   const namesWhere = (test: (one: MemberSecurity) => boolean): string =>
     namesOf(facts.members.filter(test).map(({ member }) => member));
-  const problems = RULES.flatMap(({ kind, applies, message, fix }): Observation[] => {
+  const problems = RULES.flatMap(({ kind, applies, message, fix, bypassesAuth }): Observation[] => {
     const names = namesWhere(({ listeners }) =>
       applies(listeners.filter((one) => one.kind === kind)),
     );
-    return names === '' ? [] : [{ severity, message: message(names), ...(fix && { fix }) }];
+    if (names === '') return [];
+    const finding: Observation = { severity, message: message(names), ...(fix && { fix }) };
+    if (!bypassesAuth || !facts.isAuthEnabled) return [finding];
+    return [{ ...finding, message: `${finding.message} ${DESPITE_AUTH}` }];
   });
+  const local = namesWhere(admitsOnlyLocalPeers);
+  if (local !== '' && facts.isAuthEnabled) {
+    problems.push({
+      severity: 'info',
+      message: `The peer port of ${local} requires no certificate, so any local process can read and change all data. ${DESPITE_AUTH}`,
+      fix: PEER_TLS_FIX,
+    });
+  }
   const unknown = namesWhere(({ listeners }) => listeners.length === 0);
   if (unknown !== '')
     problems.push({ severity, message: `Not checked: the URLs of ${unknown} are unknown.` });
@@ -110,8 +127,12 @@ export function security(facts: SecurityFacts, isStrict: boolean): Observation[]
   return orPassed(problems, `No address other than loopback lacks TLS or authentication.${caveat}`);
 }
 
-export function servesRemoteClients({ listeners }: MemberSecurity): boolean {
-  return listeners.filter(isForClients).some(({ isExposed }) => isExposed);
+/** Its peer port requires no certificate, but other machines cannot reach it. */
+function admitsOnlyLocalPeers({ listeners }: MemberSecurity): boolean {
+  const open = listeners.filter(
+    ({ kind, tls }) => kind === 'peer' && tls !== 'mutual' && tls !== 'unknown',
+  );
+  return open.length > 0 && open.every(({ isExposed }) => !isExposed);
 }
 
 /**
