@@ -85,7 +85,7 @@ function uint32Complaint(text: string): string | undefined {
 
 /** etcd wants a port in each; browsers leave the usual ones out of what they send. */
 function originsComplaint(text: string): string | undefined {
-  const urls = text.split(',').map((url) => url.trim());
+  const urls = text.split(',').map((url) => url.trim().replace(/:\*$/, ':80'));
   return urlsComplaint(urls.map((url) => (/^https?:\/\/[^:/]+$/.test(url) ? `${url}:80` : url)));
 }
 

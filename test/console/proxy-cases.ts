@@ -21,7 +21,8 @@ async function startNginx({ folder, url }: Stage, port: number): Promise<() => P
       access_log off; ${paths.join(' ')}
       server {
         listen 127.0.0.1:${port};
-        location /etcd/ { proxy_pass ${url}/; }
+        # Browsers omit this header over plain HTTP, except on loopback.
+        location /etcd/ { proxy_pass ${url}/; proxy_set_header Sec-Fetch-Site ''; }
         location /refusing/ { proxy_pass ${url}/; }
         location ~ ^/refusing/.*v3/ { return 400 'Connect to the VPN first.'; }
         location /closed/ { proxy_pass ${url}/; }
@@ -31,6 +32,7 @@ async function startNginx({ folder, url }: Stage, port: number): Promise<() => P
           proxy_http_version 1.1;
           proxy_set_header Upgrade $http_upgrade;
           proxy_set_header Connection $http_connection;
+          proxy_set_header X-Forwarded-Host $http_host;
         }
       }
     }`;

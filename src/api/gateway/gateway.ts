@@ -10,6 +10,7 @@ import { Code, type StatusCode } from '../../base/errors.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { plainError } from '../../rpc/http/plain-error.js';
+import { isSameOrigin } from '../../rpc/http/same-origin.js';
 import { wantsWebSocket } from '../../rpc/http/websocket-connection.js';
 import type { MethodDescription } from '../../wire/description.js';
 import { METHODS } from '../../wire/gen/services.js';
@@ -151,12 +152,4 @@ class Gateway {
 function plainPathOf({ path }: HttpExchange): string {
   const prefix = [OLD_PREFIX, CONSOLE_PREFIX].find((one) => path.startsWith(one));
   return prefix === undefined ? path : `/v3/${path.slice(prefix.length)}`;
-}
-
-/** A browser sends Origin with every POST and WebSocket, and Sec-Fetch-Site with most of them. */
-export function isSameOrigin(exchange: HttpExchange): boolean {
-  const site = exchange.header('sec-fetch-site');
-  if (site !== undefined) return site === 'same-origin';
-  const origin = exchange.header('origin');
-  return origin === undefined || origin.replace(/^https?:\/\//, '') === exchange.host;
 }

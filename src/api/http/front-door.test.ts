@@ -70,3 +70,38 @@ test('a browser that asks whether it may ask', () => {
   const request = 'OPTIONS /v3/kv/put HTTP/1.1\r\nHost: known.example\r\nOrigin: http://a.example';
   assert.equal(answerTo(OPTIONS, request), '200 http://a.example');
 });
+
+test('a request of an unlisted origin is refused before it runs', () => {
+  const corsOrigins = ['https://ui.example', 'http://localhost:*', 'http://[::1]:*'];
+  const requests = [
+    'POST /v3/kv/put HTTP/1.1',
+    'POST /console/v3/kv/put HTTP/1.1',
+    'DELETE /v2/keys/a HTTP/1.1',
+    'GET /v2/keys/a HTTP/1.1',
+    'GET /v3/watch HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket',
+  ];
+  for (const [headers, answer] of [
+    ['Origin: https://other.example', '403 no page'],
+    ['Origin: null', '403 no page'],
+    ['Origin: http://member:8080', '403 no page'],
+    ['Origin: http://localhost.example:80', '403 no page'],
+    ['Origin: https://ui.example:8443', '403 no page'],
+    ['Origin: https://other.example\r\nSec-Fetch-Site: same-site', '403 no page'],
+    ['Origin: https://other.example\r\nX-Forwarded-Host: proxy', '403 no page'],
+    ['Origin: https://ui.example', '204 https://ui.example'],
+    ['Origin: http://localhost', '204 http://localhost'],
+    ['Origin: http://[::1]:5173', '204 http://[::1]:5173'],
+    ['User-Agent: curl', '204 no page'],
+    ['Sec-Fetch-Site: none', '204 no page'],
+    ['Origin: http://member:2379', '204 no page'],
+    ['Origin: https://proxy\r\nSec-Fetch-Site: same-origin', '204 no page'],
+    ['Origin: http://proxy\r\nX-Forwarded-Host: proxy, inner', '204 no page'],
+    ['Origin: http://proxy\r\nX-Etcd-Console: 1', '204 no page'],
+  ]) {
+    for (const start of requests) {
+      const request = `${start}\r\nHost: member:2379\r\n${headers}`;
+      assert.equal(answerTo({ corsOrigins }, request), answer, request);
+      assert.equal(answerTo({}, request), '204 *', request);
+    }
+  }
+});

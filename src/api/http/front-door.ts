@@ -2,9 +2,9 @@
 // name that it knows, and may the page that asks read the answer?
 //
 // The first keeps foreign web pages out whose own name was made to lead here (DNS rebinding); with
-// TLS a certificate does that. The second is CORS: headers, which the browser obeys; whoever is not
-// a browser is served all the same. Source: etcd server/embed/serve.go (accessController), as seen
-// on the wire of 3.7.
+// TLS a certificate does that. The second is CORS. A browser sends WebSockets and simple POSTs
+// without a preflight, so the member itself refuses those of an unlisted origin, unlike Go etcd.
+// Source: etcd server/embed/serve.go (accessController), as seen on the wire of 3.7.
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
@@ -12,6 +12,8 @@ import type { Logger } from '../../base/log.js';
 import type { ProcessView } from './debug-pages.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
+import { isSameOrigin } from '../../rpc/http/same-origin.js';
+import { wantsWebSocket } from '../../rpc/http/websocket-connection.js';
 import type { HttpSettings } from '../../config/listen-options.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 
@@ -23,6 +25,11 @@ const DEFAULT_PORTS: Readonly<Record<string, string>> = { http: '80', https: '44
 const UNLISTED_HOST = {
   code: Code.permissionDenied,
   message: 'the Host header is not in --host-whitelist',
+};
+const UNLISTED_ORIGIN = {
+  code: Code.permissionDenied,
+  message:
+    'the origin of this page is not in --cors; add it, or let the proxy set X-Forwarded-Host',
 };
 
 type OnRejected = (exchange: HttpExchange, status: GrpcStatus) => void;
@@ -61,6 +68,10 @@ export class FrontDoor {
         ['Access-Control-Allow-Methods', 'POST, GET, OPTIONS, PUT, DELETE'],
         ['Access-Control-Allow-Origin', origin],
       ]);
+    } else if (isCrossOrigin(exchange) && callsApi(exchange)) {
+      this.onRejected?.(exchange, UNLISTED_ORIGIN);
+      plainError(exchange, 403, `${UNLISTED_ORIGIN.message}\n`);
+      return false;
     }
     // A browser asks first whether it may ask, on whatever path.
     if (exchange.method !== 'OPTIONS') return true;
@@ -70,13 +81,27 @@ export class FrontDoor {
 
   private allowedOrigin(origin: string): string | undefined {
     if (this.origins === undefined) return '*';
-    return this.origins.has(withPort(origin)) ? origin : undefined;
+    const exact = withPort(origin);
+    const anyPort = exact.replace(/:\d+$/, ':*');
+    return this.origins.has(exact) || this.origins.has(anyPort) ? origin : undefined;
   }
 }
 
 /** Whether --cors names this origin. A wildcard does not count. */
 export function isListedOrigin({ corsOrigins = [] }: HttpOptions, origin: string): boolean {
   return origin !== '' && corsOrigins.map(withPort).includes(withPort(origin));
+}
+
+function isCrossOrigin(exchange: HttpExchange): boolean {
+  return exchange.header('origin') !== undefined && !isSameOrigin(exchange);
+}
+
+/** False for preflights, probes and the console's files. The browser hides their responses. */
+function callsApi(exchange: HttpExchange): boolean {
+  const { method, path } = exchange;
+  if (method === 'GET' || method === 'HEAD')
+    return wantsWebSocket(exchange) || path.startsWith('/v2/');
+  return method !== 'OPTIONS';
 }
 
 function setOrAll(list: readonly string[]): ReadonlySet<string> | undefined {

@@ -7,7 +7,7 @@ import { hex } from '../../base/units.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpHandler, HttpRoutes } from '../../rpc/http/http-routes.js';
 import { plainError } from '../../rpc/http/plain-error.js';
-import { isSameOrigin } from '../gateway/gateway.js';
+import { isSameOrigin } from '../../rpc/http/same-origin.js';
 import { V2Call, type V2Ports } from './v2-call.js';
 import { RecentSlices } from './v2-json.js';
 import { machines, members, selfStats } from './v2-members.js';

@@ -269,9 +269,12 @@ async function post(
   signal: AbortSignal,
 ): Promise<Response> {
   const headers: Record<string, string> = token ? { authorization: token } : {};
-  // etcd's CORS response does not allow this header from another origin.
-  if (requireLeader && `${url}/`.startsWith(`${pageOrigin() ?? url}/`))
-    headers['grpc-metadata-hasleader'] = 'true';
+  // etcd's CORS response does not allow these headers from another origin.
+  if (`${url}/`.startsWith(`${pageOrigin() ?? url}/`)) {
+    if (requireLeader) headers['grpc-metadata-hasleader'] = 'true';
+    // It proves the origin to a member with --cors, also through a proxy that rewrites Host.
+    if (pageOrigin() !== undefined) headers['x-etcd-console'] = '1';
+  }
   const body = JSON.stringify(request);
   const response = await fetch(`${url}/v3/${route}`, { method: 'POST', headers, body, signal });
   if (response.ok) return response;

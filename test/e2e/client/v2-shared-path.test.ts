@@ -162,7 +162,10 @@ test('another site cannot use the client certificate of a browser', async (t) =>
   );
   await using etcd = await startEtcd({
     ...{ certFile, keyFile, trustedCaFile, clientCertAuth: true, enableV2: true },
-    ...{ listenClientUrls: 'https://127.0.0.1:0', cors: 'https://ui.example' },
+    ...{
+      listenClientUrls: 'https://127.0.0.1:0',
+      cors: 'https://ui.example,https://other.example:*',
+    },
   });
   const statusOf = async (headers) => {
     const tls = { ca: pem.addressPem, cert: pem.clientPem, key: pem.clientKeyPem, agent: false };

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { startServer } from '../../harness/built-server.js';
 import { openBrowser, runInTab, skip } from '../../harness/browser/browser.js';
+import { openClient } from '../../harness/open-client.js';
 import { ROOT } from '../../harness/oracles.js';
 
 /** Serves the page; its port. */
@@ -38,12 +39,12 @@ test('a page calls, watches, and is kept out where it is not named', { skip }, a
     'watch by fetch': 'second',
     'watch by WebSocket': 'third',
   });
-  // The same page under another name is another origin, which the browser tells no answers. It does
-  // send the requests, and WebSockets know no such rule: CORS protects pages, not this server.
+  // The same page under another name is another origin.
   const refused = await runInTab(browser, `http://localhost:${port}/${query}`, 'run()');
   assert.deepEqual(refused, {
     'put and get': 'TypeError',
     'watch by fetch': 'TypeError',
-    'watch by WebSocket': 'third',
+    'watch by WebSocket': 'Error',
   });
+  assert.equal((await openClient(t, { endpoints: clientUrl }).kv.get('page')).version, 3);
 });

@@ -16,6 +16,8 @@ import { requireTool } from '../../harness/required-tools.js';
 const ETCD = join(ROOT, 'bin', 'etcd');
 const VERSION_ARGUMENTS = { etcd: '--version', etcdctl: 'version', etcdutl: 'version' };
 const READY = /"ready to serve client requests"/;
+const LOCAL_PAGE = 'http://localhost:5173';
+const REMOTE_PAGE = 'https://app.example';
 const TIMEOUT_MS = 120_000;
 
 /** Runs a shell command in the checkout, optionally on a pseudo-terminal. */
@@ -50,6 +52,18 @@ function launch(t: TestContext, command: string, { terminal = false, cwd = ROOT 
 function flagsOf({ dataDir, clientUrl, peerUrl }: MemberProcess): string {
   const client = `--listen-client-urls=${clientUrl} --advertise-client-urls=${clientUrl}`;
   return `--data-dir=${dataDir} ${client} --listen-peer-urls=${peerUrl}`;
+}
+
+/** Which of a local and a remote page may write. */
+async function admittedOrigins(url: string): Promise<string[]> {
+  const admitted = [];
+  for (const origin of [LOCAL_PAGE, REMOTE_PAGE]) {
+    const request = { method: 'POST', headers: { origin }, body: '{"key":"YQ=="}' };
+    const response = await fetch(`${url}/v3/kv/put`, request);
+    await response.text();
+    if (response.ok) admitted.push(origin);
+  }
+  return admitted;
 }
 
 test("the #! lines work with BusyBox's env", { skip: requireTool('busybox') }, () => {
@@ -157,25 +171,36 @@ test('on a terminal, npm start prints a summary and errors', async (t) => {
   assert.equal(await member.isServing(), false);
 });
 
-for (const signal of ['SIGTERM', 'SIGINT']) {
+for (const [signal, variable, origin] of [
+  ['SIGTERM', '', LOCAL_PAGE],
+  ['SIGINT', `ETCD_CORS=${REMOTE_PAGE}`, REMOTE_PAGE],
+]) {
   test(`piped, npm start prints the JSON log and stops on ${signal}`, async (t) => {
-    const server = launch(t, `npm start -- ${flagsOf(await newMember(t, ETCD))}`);
+    const member = await newMember(t, ETCD);
+    const server = launch(t, `env ${variable} npm start -- ${flagsOf(member)}`);
     await server.until(READY);
+    assert.deepEqual(await admittedOrigins(member.clientUrl), [origin]);
     server.signal(signal);
     await server.closed;
     assert.match(server.output(), /"closed etcd server"/);
   });
 }
 
-for (const stop of ['SIGTERM', 'SIGINT', 'Ctrl-C']) {
+for (const [stop, flag, origins] of [
+  ['SIGTERM', '', [LOCAL_PAGE]],
+  ['SIGINT', `--cors ${REMOTE_PAGE}`, [REMOTE_PAGE]],
+  ['Ctrl-C', "--cors='*'", [LOCAL_PAGE, REMOTE_PAGE]],
+]) {
   test(`npm run cluster stops its members gracefully on ${stop}`, async (t) => {
     const options = { terminal: stop === 'Ctrl-C', cwd: temporaryFolder(t, 'cluster') };
+    const port = await freePort();
     const cluster = launch(
       t,
-      `npm --prefix '${ROOT}' run cluster -- --ports=${await freePort()}`,
+      `npm --prefix '${ROOT}' run cluster -- --ports=${port} ${flag}`,
       options,
     );
     await cluster.until(/Try +bin/);
+    assert.deepEqual(await admittedOrigins(`http://127.0.0.1:${port}`), origins);
     if (options.terminal) cluster.pressCtrlC();
     else cluster.signal(stop);
     await cluster.closed;
