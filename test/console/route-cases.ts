@@ -53,7 +53,7 @@ export const ROUTE_CASES: Cases = {
     // A page of another origin, even one that has the token.
     const outcomes = await runInTab(
       browser,
-      `${cluster.member(1).clientUrl}/version`,
+      `http://localhost:${cluster.member(1).clientPort}/version`,
       `Promise.all(${JSON.stringify([root, own])}.map((headers) =>
         fetch('${url}/console/defragment?member=${ids[0]}', { method: 'POST', headers })
           .then(({ status }) => status, () => 'blocked')))`,

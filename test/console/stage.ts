@@ -55,7 +55,7 @@ export async function startStage(
   const folder = temporaryFolder(t, 'console');
   const backup = hasAuth ? [`--backup-url=${pathToFileURL(join(folder, 'backup'))}`] : [];
   const flags = [...PATIENT_ELECTIONS, ...backup, '--bcrypt-cost=4', '--auth-token-ttl=3600'];
-  if (hasAuth) flags.push('--cors=https://app.example');
+  if (hasAuth) flags.push('--cors=http://localhost:*');
   const cluster = await startCluster(t, { binaries: [OUR_ETCD, OUR_ETCD, OUR_ETCD], flags });
   const url = cluster.member(0).clientUrl;
   const client = new Client({ endpoints: url, timeoutMs: 60_000 });
