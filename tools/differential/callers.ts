@@ -3,6 +3,7 @@
 //
 // Nobody says beforehand who may do what: that is for the real server.
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Generator } from './generator.js';
 import type { Judge } from './judge.js';
 import type { Literal } from './literal.js';
@@ -88,7 +89,11 @@ export class Callers {
     const role = roleOf(this.random.pick(USERS));
     const range = this.generator.permitted();
     const perm = { ...range, permType: this.random.below(3) };
-    this.given.push({ role, ...range });
+    const granted = { role, ...range };
+    // Go etcd may keep the old type of a range that is granted again; see DIFFERENCES.md.
+    if (this.given.some((one) => isDeepStrictEqual(one, granted)))
+      await this.ask('Auth.RoleRevokePermission', granted);
+    this.given.push(granted);
     await this.ask('Auth.RoleGrantPermission', { name: role, perm });
   }
 
