@@ -50,9 +50,11 @@ export class WatchClients {
   created = 0;
   events = 0;
   private readonly sockets: Http2Socket[] = [];
+  private readonly headers: OutgoingHeaders;
   private isClosed = false;
 
-  constructor(host: Host) {
+  constructor(host: Host, token?: string) {
+    this.headers = token ? { ...HEADERS, fields: [...HEADERS.fields, 'token', token] } : HEADERS;
     const { clock, timers } = host;
     this.host = host;
     this.flusher = new Flusher(host);
@@ -98,7 +100,7 @@ export class WatchClients {
   /** A stream with a watcher for each request. */
   watch(socket: Http2Socket, requests: readonly Partial<WatchCreateRequest>[]): WatchedStream {
     const events = new WatchedStream(this);
-    const stream = socket.http2.request(HEADERS, events, { ends: false });
+    const stream = socket.http2.request(this.headers, events, { ends: false });
     assert.ok(stream !== undefined, 'the server takes the stream');
     events.stream = stream;
     for (const request of requests) {

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import type { Host } from '../../src/host/host.js';
-import { ChannelShared, GrpcChannel } from '../../src/rpc/grpc/grpc-channel.js';
+import { type CallOptions, ChannelShared, GrpcChannel } from '../../src/rpc/grpc/grpc-channel.js';
 import {
   decodeRangeStreamResponse,
   encodeLeaseGrantRequest,
@@ -22,7 +22,7 @@ import type { ServerProcess } from '../load/server-process.js';
 import { WatchClients } from '../load/watch-client.js';
 
 export type Figures = Record<string, number>;
-export type Scene = (server: ServerProcess, host: Host) => Promise<Figures>;
+export type Scene = (server: ServerProcess, host: Host, token?: string) => Promise<Figures>;
 
 const MIB = 1_048_576;
 const VALUE = new Uint8Array(100).fill(0x76);
@@ -46,8 +46,10 @@ function now(): number {
 /** Single calls, beside the streams. */
 class Caller {
   readonly channel: GrpcChannel;
+  private readonly options: CallOptions;
 
-  constructor(server: ServerProcess, host: Host) {
+  constructor(server: ServerProcess, host: Host, token?: string) {
+    this.options = token === undefined ? {} : { metadata: [['token', token]] };
     this.channel = new GrpcChannel({
       ...host,
       shared: new ChannelShared(host),
@@ -60,7 +62,7 @@ class Caller {
 
   call(path: string, request: Uint8Array): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.channel.unary(path, request, {}, (status) => {
+      this.channel.unary(path, request, this.options, (status) => {
         if (status.code === 0) resolve();
         else reject(new Error(`${path}: ${status.message}`));
       });
@@ -106,14 +108,14 @@ function longestOf(all: readonly Figures[]): Figures {
 
 /** One event at a time to all of many streams, ten on each connection. */
 export function fanOut(streams: number, rounds: number): Scene {
-  return async (server, host) => {
-    const clients = new WatchClients(host);
+  return async (server, host, token) => {
+    const clients = new WatchClients(host, token);
     const sockets = await clients.connectAll(server.clientPort, streams / 10);
     for (const socket of sockets) {
       for (let i = 0; i < 10; i++) clients.watch(socket, [{ key: 'fan' }]);
     }
     await until(() => clients.created === streams);
-    const caller = new Caller(server, host);
+    const caller = new Caller(server, host, token);
     const request = encodePutRequest(newPutRequest({ key: 'fan', value: VALUE }));
     const putOnce = async (): Promise<number> => {
       const goal = clients.events + streams;

@@ -52,7 +52,7 @@ export function registerMethods(
 ): Services {
   const watch = new WatchService(server);
   const health = new HealthService(server.log);
-  const inProcess = new InProcess(methods, server.host);
+  const inProcess = new InProcess(methods, server);
   const handlers: Handlers = {
     ...watch.handlers(),
     ...kvHandlers(server),

@@ -78,6 +78,12 @@ export class AuthStore {
   private readonly users = new Map<string, KnownUser>();
   /** By the names of the roles. */
   private readonly rightsOfRoles = new Map<string, Rights>();
+  /**
+   * The auth revision at which each user got its password. Go etcd's buckets have no place for it, so
+   * a password from before this member's start counts as set at `startRevision`.
+   */
+  private readonly passwordRevisions = new Map<string, number>();
+  private readonly startRevision: number;
 
   constructor({ backend, tokens, log }: AuthStoreOptions) {
     this.backend = backend;
@@ -86,6 +92,7 @@ export class AuthStore {
     this.isEnabled = backend.get('auth', 'authEnabled')?.[0] === 1;
     const revision = backend.get('auth', 'authRevision');
     this.currentRevision = revision === undefined ? 0 : readU64BigEndian(revision, 0);
+    this.startRevision = this.currentRevision;
   }
 
   /** A database that never had users begins at revision 1, as etcd's does at its first start. */
@@ -101,6 +108,10 @@ export class AuthStore {
    */
   follow(before: AuthStore): void {
     if (this.revision !== before.revision) this.tokens.clear();
+    for (const name of this.userNames()) {
+      const isUnchanged = this.login(name)?.hash === before.login(name)?.hash;
+      if (isUnchanged) this.passwordRevisions.set(name, before.passwordRevision(name));
+    }
   }
 
   get revision(): number {
@@ -174,7 +185,7 @@ export class AuthStore {
     const username = idTokens?.usernameOf(token);
     if (idTokens === undefined || username === undefined) return undefined;
     const user = this.user(username);
-    if (user !== undefined && (!user.isRoot || idTokens.options.allowsRoot)) {
+    if (user !== undefined && !this.barsIdTokensOf(username)) {
       return { username, authRevision: this.currentRevision };
     }
     const error = user
@@ -182,6 +193,20 @@ export class AuthStore {
       : 'the user does not exist';
     idTokens.rejections.add(error, username);
     return undefined;
+  }
+
+  barsIdTokensOf(username: string): boolean {
+    return this.hasRole(username, ROOT) && this.tokens.idTokens?.options.allowsRoot !== true;
+  }
+
+  /** Whether the user was deleted, or may have got another password, since this login. */
+  isSuperseded({ username, authRevision }: Identity): boolean {
+    if (authRevision >= this.currentRevision) return false;
+    return !this.hasUser(username) || authRevision < this.passwordRevision(username);
+  }
+
+  hasUser(username: string): boolean {
+    return this.user(username) !== undefined;
   }
 
   hasRole(username: string, role: string): boolean {
@@ -249,6 +274,7 @@ export class AuthStore {
       newUser({ name: utf8(name), options: settled, ...(password && { password }) }),
     );
     this.changed();
+    this.passwordRevisions.set(name, this.currentRevision);
     this.log.info('added a user', { 'user-name': name });
     return undefined;
   }
@@ -260,6 +286,7 @@ export class AuthStore {
     this.backend.delete('authUsers', keyOf(name));
     this.changed();
     this.tokens.forgetUser(name);
+    this.passwordRevisions.delete(name);
     this.log.info('deleted a user', { 'user-name': name, 'user-roles': user.record.roles });
     return undefined;
   }
@@ -274,6 +301,7 @@ export class AuthStore {
     const kept = hasNone || password === 'unreadable' ? new Uint8Array(0) : password;
     this.putUser(name, { ...record, password: kept });
     this.changed();
+    this.passwordRevisions.set(name, this.currentRevision);
     this.tokens.forgetUser(name);
     this.log.info('changed a password of a user', { 'user-name': name });
     return undefined;
@@ -388,6 +416,10 @@ export class AuthStore {
     this.rightsOfRoles.clear();
     this.currentRevision += 1;
     this.backend.put('auth', 'authRevision', u64BigEndian(this.currentRevision));
+  }
+
+  private passwordRevision(name: string): number {
+    return this.passwordRevisions.get(name) ?? this.startRevision;
   }
 
   private user(name: string): KnownUser | undefined {

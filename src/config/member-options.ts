@@ -151,6 +151,8 @@ export interface MemberOptions extends MemoryBudgets {
   readonly oidc?: OidcOptions | undefined;
   /** A client without a token is whom its certificate names. */
   readonly clientCertAuth: boolean;
+  /** Open calls, JWTs and leases are subject to changes of users and roles, unlike in Go etcd. */
+  readonly hasStrictRevocation: boolean;
 
   /** Also how long each gRPC call takes, by method. */
   readonly hasExtensiveMetrics: boolean;
@@ -222,6 +224,7 @@ export const MEMBER_DEFAULTS = {
   tokens: { kind: 'simple', ttlSeconds: 300 },
   bcryptCost: 10,
   clientCertAuth: false,
+  hasStrictRevocation: true,
   hasExtensiveMetrics: false,
   featureGates: GATES_STANDARD,
   unsafeNoFsync: false,

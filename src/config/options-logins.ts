@@ -42,6 +42,12 @@ export const LOGIN_OPTIONS = optionRows([
     'Comma-separated signature algorithms accepted for ID tokens.',
   ),
   extension('oidc-allow-root', 'bool', 'false', 'Let ID tokens map to users with the root role.'),
+  extension(
+    'auth-strict-revocation',
+    'bool',
+    'true',
+    'End open calls and reject JWTs when their user, password or permission is removed.',
+  ),
   extension('audit-log', 'string', '', 'File that receives one JSON line per client request.'),
   extension(
     'audit-log-max-size',

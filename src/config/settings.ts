@@ -122,6 +122,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     ...userOptions(read),
     backup: backupOptions(read),
     clientCertAuth: read.boolean('client-cert-auth'),
+    hasStrictRevocation: read.boolean('auth-strict-revocation'),
     featureGates: read.gates(),
     unsafeNoFsync: read.boolean('unsafe-no-fsync'),
     unsafeNoLock: read.boolean('unsafe-no-lock'),

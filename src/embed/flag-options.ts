@@ -287,6 +287,11 @@ export interface FlagOptions {
   readonly oidcSigningAlgs?: string | readonly string[] | undefined;
   /** Let ID tokens map to users with the root role. Default: `false`. */
   readonly oidcAllowRoot?: boolean | undefined;
+  /**
+   * End open calls and reject JWTs when their user, password or permission is removed. Default:
+   * `true`.
+   */
+  readonly authStrictRevocation?: boolean | undefined;
   /** Back up continuously to file:///dir or s3://bucket/prefix. */
   readonly backupUrl?: string | undefined;
   /** File with one 256-bit key per line. The first key encrypts the backup. */

@@ -36,7 +36,7 @@ import {
 } from '../wire/gen/etcdserverpb.js';
 import { watchMethods } from '../wire/gen/methods.js';
 import type { CallerMetadata, Metadata } from './caller-metadata.js';
-import { NOT_SHAREABLE } from '../api/tenants/sharing.js';
+import { NOT_SHAREABLE } from '../api/methods/sharing.js';
 import type { Namespace } from '../api/methods/namespace.js';
 import type {
   NewestHeader,
@@ -68,6 +68,8 @@ export class ProxyWatch {
   readonly messages = new EventMessages();
   /** What all watches take together, as WATCHERS_BYTES_MAX counts. */
   bytes = 0;
+  /** A member has refused to share a watch among callers, so later watches do not try it. */
+  areWatchesPrivate = false;
   readonly streams = new Set<ClientStream>();
 
   constructor(ports: ProxyWatchPorts) {
@@ -305,7 +307,7 @@ class ClientWatch implements WatchReceiver {
   next: Revision;
   place: SharedWatch | undefined = undefined;
   mayRead = false;
-  isPrivate = false;
+  isPrivate: boolean;
   readonly creation: Creation = { answer: undefined, watch: this };
   private readonly stream: ClientStream;
   private readonly isFragmented: boolean;
@@ -323,6 +325,7 @@ class ClientWatch implements WatchReceiver {
     request: Pick<WatchCreateRequest, 'startRevision' | 'fragment' | 'progressNotify'>,
   ) {
     this.stream = stream;
+    this.isPrivate = stream.service.areWatchesPrivate;
     this.id = id;
     this.watched = watched;
     this.next = request.startRevision;
@@ -413,6 +416,7 @@ class ClientWatch implements WatchReceiver {
   onFailed(status: GrpcStatus): void {
     if (status.message === NOT_SHAREABLE.message && !this.isPrivate) {
       this.isPrivate = true;
+      this.stream.service.areWatchesPrivate = true;
       this.stream.service.ports.hub.join(this);
       return;
     }

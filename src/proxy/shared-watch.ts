@@ -9,7 +9,7 @@
 // - A client that does not read is left out, and comes back when it does.
 // - A member that dies, or has lost its leader, is replaced by another; nobody notices.
 
-import { SHARED_MARK } from '../api/tenants/sharing.js';
+import { NOT_SHAREABLE, SHARED_MARK } from '../api/methods/sharing.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code, Errors } from '../base/errors.js';
 import { CLIENT_RETRY_PAUSE_MS, PROXY_PROGRESS_AGAIN_MS } from '../base/limits.js';
@@ -38,7 +38,7 @@ export interface WatchReceiver {
   readonly watched: WatchedKeys;
   /** undefined: nobody in particular. */
   readonly caller: Metadata | undefined;
-  /** The caller belongs to a tenant, and shares watches only with clients of the same token. */
+  /** It shares watches only with clients of the same token. */
   readonly isPrivate: boolean;
   /** The server has said so; it is asked before a watch of others is shared. */
   mayRead: boolean;
@@ -330,7 +330,8 @@ export class SharedWatch {
     // After a restore, every revision that the receivers and the proxy have seen is invalid.
     const isRestored = status.code === Code.dataLoss;
     if (isRestored) this.ports.newest.revision = 0;
-    const lost = all.filter((receiver) => isRestored || this.isLost(receiver, answer));
+    const concernsAll = isRestored || status.message === NOT_SHAREABLE.message;
+    const lost = all.filter((receiver) => concernsAll || this.isLost(receiver, answer));
     for (const receiver of this.takeAsking()) receiver.onProgress(undefined, 0);
     for (const receiver of all) receiver.place = undefined;
     this.receivers.clear();

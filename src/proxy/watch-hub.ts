@@ -6,7 +6,7 @@
 // has seen happen before must not come. Both are in the answer to a transaction that would read the
 // keys if it failed, and does not fail: so nothing is read.
 
-import { NOT_SHAREABLE } from '../api/tenants/sharing.js';
+import { NOT_SHAREABLE } from '../api/methods/sharing.js';
 import { Code, codeName } from '../base/errors.js';
 import { CLIENT_RETRY_PAUSE_MS } from '../base/limits.js';
 import type { Registry } from '../base/metrics.js';

@@ -16,6 +16,8 @@ export interface Peer {
   readonly local?: Address;
   readonly certificate: PeerCertificate | undefined;
   readonly secure: boolean;
+  /** Of a call that the server makes to itself: the user that it acts for. It replaces all credentials. */
+  identify?(): { readonly username: string; readonly authRevision: number } | EtcdError;
 }
 
 /** 'canceled': the client reset the call, or its connection is gone. */

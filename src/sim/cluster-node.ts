@@ -214,6 +214,7 @@ export class ClusterNode {
           if (revision !== undefined) this.rules.answered(revision);
           accessRules?.answered(call, answer, view);
         },
+        streamed: (message, call, view) => accessRules?.streamed(call, message, view),
         gone: (gone, view) => {
           if (view !== undefined) this.rules.ending(view);
           this.gone(gone);

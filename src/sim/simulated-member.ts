@@ -100,6 +100,8 @@ export interface MemberEvents {
   ready(): void;
   /** An answer leaves, or the first message of a watch (direct seam only). */
   answered(answer: DirectAnswer, call: AskedCall, view: MemberView): void;
+  /** A later message of a watch leaves (direct seam only). */
+  streamed?(message: Uint8Array, call: AskedCall, view: MemberView): void;
   gone(gone: Gone, view: MemberView | undefined): void;
 }
 
@@ -328,9 +330,14 @@ class Life {
   stream(path: string, token: string | undefined): MemberStream | undefined {
     const method = this.methods.find(path);
     if (!this.isAnswering || method?.kind !== 'stream') return undefined;
-    const stream = new DirectStream(path, token, (bytes, message) =>
-      this.answered(watchAnswer(message), this.asked({ path, bytes, token })),
-    );
+    let asked: AskedCall | undefined;
+    const stream = new DirectStream(path, token, (bytes, message) => {
+      const view = this.view();
+      if (asked === undefined) {
+        asked = this.asked({ path, bytes, token });
+        this.answered(watchAnswer(message), asked);
+      } else if (view !== undefined) this.options.events.streamed?.(message, asked, view);
+    });
     const deliver = (run: () => void): void => this.host.deliver(EventKind.network, run);
     deliver(() => method.run(stream));
     return {

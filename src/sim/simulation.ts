@@ -285,6 +285,7 @@ class Simulation {
           if (revision !== undefined) rules.answered(revision);
           accessRules?.answered(call, answer, view);
         },
+        streamed: (message, call, view) => accessRules?.streamed(call, message, view),
         gone: (gone, view) => {
           if (view !== undefined) rules.ending(view);
           this.gone(gone);

@@ -23,7 +23,8 @@ export interface DescribedCall {
   readonly request: Uint8Array;
   readonly token?: string;
   /** Ends an endless stream after the first message whose JSON contains this. */
-  readonly until?: string;
+  readonly until?: string | RegExp;
+  readonly onMessage?: (json: string) => void;
   /** The gateway's path; by default the first one of the method. */
   readonly route?: string;
 }
@@ -48,7 +49,7 @@ export function webSocketMessage(text: string): Buffer {
 }
 
 export function routesOf(method: MethodDescription): string[] {
-  return [...GATEWAY_METHODS].filter(([, one]) => one === method).map(([route]) => route);
+  return [...GATEWAY_METHODS].filter(([, one]) => one.path === method.path).map(([route]) => route);
 }
 
 function addLine(outcome: Outcome, line: string): void {
@@ -58,17 +59,24 @@ function addLine(outcome: Outcome, line: string): void {
   else outcome.error = `${code} ${message}`;
 }
 
+/** Reports a message, and returns whether the call ends with it. */
+function receive({ until, onMessage }: DescribedCall, json: string): boolean {
+  onMessage?.(json);
+  return typeof until === 'string' ? json.includes(until) : until?.test(json) === true;
+}
+
 export class DescribedCalls {
   private readonly url: string;
   private readonly session: http2.ClientHttp2Session;
 
-  constructor(url: string) {
+  constructor(url: string, tls?: http2.SecureClientSessionOptions) {
     this.url = url;
-    this.session = http2.connect(url).on('error', () => undefined);
+    this.session = http2.connect(url, tls).on('error', () => undefined);
     this.session.unref();
   }
 
-  async grpc({ method, request, token, until }: DescribedCall): Promise<Outcome> {
+  async grpc(call: DescribedCall): Promise<Outcome> {
+    const { method, request, token } = call;
     const outcome: Outcome = { messages: [], error: '' };
     const head = { ':method': 'POST', ':path': method.path, 'content-type': 'application/grpc' };
     const stream = this.session.request({ ...head, te: 'trailers', token });
@@ -87,14 +95,14 @@ export class DescribedCalls {
         const json = jsonOf(method.response, rest.subarray(5, end));
         rest = rest.subarray(end);
         outcome.messages.push(JSON.parse(json));
-        if (until !== undefined && json.includes(until)) return outcome;
+        if (receive(call, json)) return outcome;
       }
     }
     return outcome;
   }
 
   async gateway(call: DescribedCall): Promise<Outcome> {
-    const { method, request, token, until, route = routesOf(method)[0] ?? assert.fail() } = call;
+    const { method, request, token, route = routesOf(method)[0] ?? assert.fail() } = call;
     const outcome: Outcome = { messages: [], error: '' };
     const headers = token === undefined ? {} : { authorization: token };
     const options = { method: 'POST', headers, agent: false };
@@ -107,20 +115,21 @@ export class DescribedCalls {
     });
     for await (const line of createInterface(response).on('error', () => undefined)) {
       addLine(outcome, line);
-      if (until !== undefined && line.includes(until)) break;
+      if (receive(call, line)) break;
     }
     response.destroy();
     return outcome;
   }
 
-  /** Ends after the first response. */
-  async webSocket({ method, request, token }: DescribedCall): Promise<Outcome> {
+  /** Without `onMessage`, it ends after the first response. */
+  async webSocket(call: DescribedCall): Promise<Outcome> {
+    const { method, request, token, route = routesOf(method)[0] } = call;
     const outcome: Outcome = { messages: [], error: '' };
     const protocol = token && { 'sec-websocket-protocol': `Bearer, ${token}` };
     const options = { headers: { ...WEBSOCKET_HEADERS, ...protocol }, agent: false };
     const [socket, head] = await new Promise<[Duplex, Buffer]>((resolve, reject) => {
       http
-        .get(this.url + routesOf(method)[0], options)
+        .get(this.url + route, options)
         .on('upgrade', (_response, upgraded, first) => resolve([upgraded, first]))
         .on('response', ({ statusCode }) => reject(new Error(`no upgrade: ${statusCode}`)))
         .on('error', reject);
@@ -138,7 +147,8 @@ export class DescribedCalls {
         // A long response comes in fragments.
         if (text.split('{').length !== text.split('}').length) continue;
         addLine(outcome, text);
-        return outcome;
+        if (call.onMessage === undefined || receive(call, text)) return outcome;
+        text = '';
       }
     }
     return outcome;

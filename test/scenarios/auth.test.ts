@@ -2,7 +2,6 @@
 // that reach a member before it knows them, and what changes while a request is on its way.
 
 import assert from 'node:assert/strict';
-import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
 import { guardMethods } from '../../src/api/grpc/callers.js';
 import { recordOf } from '../../src/api/methods/records.js';
@@ -15,7 +14,6 @@ import {
   encodeAuthEnableRequest,
   encodeAuthRoleAddRequest,
   encodeAuthUserAddRequest,
-  encodeAuthUserChangePasswordRequest,
   encodeLeaseGrantRequest,
   encodeLeaseRevokeRequest,
   encodeLeaseTimeToLiveRequest,
@@ -26,7 +24,6 @@ import {
   encodeTxnRequest,
   encodeWatchRequest,
   newAuthUserAddRequest,
-  newAuthUserChangePasswordRequest,
   newMemberAddRequest,
   newPutRequest,
   newRangeRequest,
@@ -375,24 +372,4 @@ test('a login compares once, whatever becomes of other users', () => {
   member.runUntil(() => call.status() !== undefined);
   assert.equal(call.status()?.code, 0);
   assert.ok(member.time.monotonicUs() - begunUs < 120_000);
-});
-
-test('who can start a member can sign a token for root, and give him another password', () => {
-  const before = startedMember();
-  new Caller(before).enable();
-  before.stop();
-  const secret = before.disk.open('/secret', { mode: 'create' });
-  secret.writeNow(Buffer.from('secret'), 0);
-  secret.close();
-  const keys = { privateKeyPath: '/secret', publicKeyPath: '' };
-  const tokens = { kind: 'jwt', algorithm: 'HS256', ttlMs: 1000, ...keys } as const;
-  const caller = new Caller(startedMember({ tokens }, before));
-  const text = [{ alg: 'HS256' }, { username: 'root', revision: 1 }]
-    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
-    .join('.');
-  const signature = createHmac('sha256', 'secret').update(text).digest('base64url');
-  const request = newAuthUserChangePasswordRequest({ name: 'root', password: 'new' });
-  const bytes = encodeAuthUserChangePasswordRequest(request);
-  caller.does('Auth/UserChangePassword', bytes, { token: `${text}.${signature}` });
-  assert.equal(caller.put('k', caller.login('root', 'new')), OK);
 });

@@ -83,13 +83,20 @@ test('nobody is shown what another one may read', () => {
   assert.equal(read(proxied, client, 'k', stranger), DENIED);
   assert.equal(read(proxied, client, 'k'), NO_NAME);
 
-  const watches = [root, reader, stranger, {}].map((user) =>
+  const watches = [root, reader, reader, stranger, {}].map((user) =>
     new WatchStream(client, user).watch({ key: 'k' }),
   );
   world.runUntil(() => watches.every(({ begun }) => begun !== undefined));
   const reasons = watches.map(({ canceled }) => canceled?.cancelReason.replace(/.*desc = /, ''));
-  assert.deepEqual(reasons, [undefined, undefined, DENIED, NO_NAME]);
-  assert.equal(proxied.watchers(), 1);
+  assert.deepEqual(reasons, [undefined, undefined, undefined, DENIED, NO_NAME]);
+  proxied.ask(client, kvMethods.put, { key: 'k' }, root);
+  world.time.advance(1000);
+  assert.deepEqual(early.revisions, [2], 'nothing after authentication was enabled');
+  assert.deepEqual(
+    watches.map(({ revisions }) => revisions),
+    [[3], [3], [3], [], []],
+  );
+  assert.equal(proxied.watchers(), 2, 'one for each token');
 });
 
 test('renewals of all clients are few for the member, and outlive it', () => {

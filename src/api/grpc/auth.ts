@@ -151,7 +151,7 @@ function hashFor(
   const { authentication, password } = asked;
   const refusal = isTooLong(password)
     ? Errors.passwordTooLong
-    : callerRefusal(server, call, 'user');
+    : callerRefusal(server, call, 'credential');
   if (refusal !== undefined) {
     call.fail(refusal);
     return;

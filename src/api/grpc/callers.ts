@@ -13,8 +13,10 @@ import { AUTH_CHANGES_OUTLIVED_MAX } from '../../base/limits.js';
 import type { CallOrigin, GrpcMethod, GrpcMethods, ServerCall } from '../../rpc/server-call.js';
 import type { Proposal } from '../../server/requests/propose.js';
 import type { Answer } from '../../server/state/applied.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
 import { recordOf } from '../methods/records.js';
 import type { Need } from '../methods/rules.js';
+import { NOT_SHAREABLE, SHARED_MARK } from '../methods/sharing.js';
 import { writeTraced } from './traced-work.js';
 import type { MemberView, WriteServer } from '../server-views.js';
 
@@ -27,8 +29,6 @@ export type Caller = Pick<ServerCall, 'metadata' | 'peer' | 'origin'>;
 const BEARER = 'Bearer ';
 /** The JSON gateway calls with a certificate of its own, which says nothing about its client. */
 const GATEWAY_MARK = 'grpcgateway-accept';
-/** All metadata that counts when it is told who somebody is. */
-export const IDENTITY_FIELDS: readonly string[] = ['token', 'authorization', GATEWAY_MARK];
 
 /** Puts the table before all methods that are there by now. */
 export function guardMethods(methods: GrpcMethods, server: MemberView): void {
@@ -75,12 +75,23 @@ function admitStream(server: MemberView, call: ServerCall, need: Need, run: () =
 }
 
 function admit(server: MemberView, call: ServerCall, need: Need, run: () => void): void {
-  const decide = (): void => {
+  if (call.metadata(SHARED_MARK[0]) !== undefined && rechecksOpenCalls(server)) {
+    call.fail(NOT_SHAREABLE);
+    return;
+  }
+  const check = (error?: EtcdError): void => {
     if (call.isOver()) return;
-    const isAskedNow = need === 'user' || need === 'root';
-    const refusal = isAskedNow ? callerRefusal(server, call, need) : undefined;
+    const isAskedNow = need === 'credential' || need === 'user' || need === 'root';
+    const refusal = error ?? (isAskedNow ? callerRefusal(server, call, need) : undefined);
     if (refusal === undefined) run();
     else call.fail(refusal);
+  };
+  const decide = (): void => {
+    const needsUser = need === 'user' || need === 'late user';
+    // The user may have just been added through another member.
+    if (needsUser && callerRefusal(server, call, need) === Errors.permissionDenied)
+      server.read(check);
+    else check();
   };
   const isWaiting = awaitToken(server, call, (error) => {
     if (call.isOver()) return;
@@ -141,16 +152,32 @@ function tokenOf(call: Caller): string | undefined {
   return token?.startsWith(BEARER) === true ? token.slice(BEARER.length) : token;
 }
 
+/** Only a login depends on the user's password. */
+export function credentialOf(server: MemberView, call: Caller): 'login' | 'id token' | 'no token' {
+  const token = tokenOf(call);
+  if (token === undefined) return 'no token';
+  return server.state.auth.tokens.idTokens?.isCached(token) ? 'id token' : 'login';
+}
+
+/** The isolation of tenants does not depend on the flag. */
+export function rechecksOpenCalls({ options, state }: MemberView): boolean {
+  return state.auth.isEnabled && (options.hasStrictRevocation || state.tenants.areEnforced);
+}
+
 /** NOBODY: the caller has not said who he is, or nobody asks. */
 export function identityOf(server: MemberView, call: Caller): Identity | EtcdError {
   const { auth } = server.state;
   if (!auth.isEnabled) return NOBODY;
+  if (call.peer.identify !== undefined) return call.peer.identify();
   const token = tokenOf(call);
   if (token !== undefined) {
     const identity = auth.identify(token);
     const { origin } = call;
     if (origin !== undefined) origin.user ||= identity?.username ?? '';
-    return identity ?? Errors.invalidAuthToken;
+    if (identity === undefined) return Errors.invalidAuthToken;
+    if (!server.options.hasStrictRevocation || !auth.isSuperseded(identity)) return identity;
+    // These are Go etcd's errors for the same JWT on a key.
+    return identity.authRevision === 0 ? Errors.userEmpty : Errors.authOldRevision;
   }
   const isOwn = server.options.clientCertAuth && call.metadata(GATEWAY_MARK) === undefined;
   const certificate = isOwn ? call.peer.certificate : undefined;
@@ -179,7 +206,16 @@ export function callerRefusal(
   const who = identityOf(server, call);
   if (isEtcdError(who)) return who;
   if (need === 'root' || need === 'late root') return auth.rootRefusal(who);
+  if (need === 'user' || need === 'late user') return userRefusal(server, who);
   return who === NOBODY ? Errors.userEmpty : undefined;
+}
+
+/** A caller that is not a user changes nothing, even with a valid certificate or JWT. */
+export function userRefusal({ options, state }: MemberView, who: Identity): EtcdError | undefined {
+  if (!state.auth.isEnabled) return undefined;
+  if (who === NOBODY) return Errors.userEmpty;
+  const isUnknown = options.hasStrictRevocation && !state.auth.hasUser(who.username);
+  return isUnknown ? Errors.permissionDenied : undefined;
 }
 
 /** Whether users or roles have changed since he was recognized: what he was given may be too much. */
@@ -201,10 +237,12 @@ export function writeFor(
 ): void {
   const { kind, bytes, response } = request;
   const { deadlineUs, callsOpen } = call;
+  const isAboutUsers = kind >= RequestKind.authEnable;
   const attempt = (attemptsLeft: number, isUpToDate: boolean): void => {
     const author = identityOf(server, call);
-    if (isEtcdError(author)) answer(author);
-    else if (author !== NOBODY || bytes.length === 0 || !server.state.auth.isEnabled) {
+    if (isEtcdError(author)) return answer(author);
+    const refusal = bytes.length === 0 ? undefined : userRefusal(server, author);
+    if (refusal === undefined) {
       const proposal = { kind, bytes, deadlineUs, callsOpen, author, response };
       writeTraced(server, call, proposal, (outcome) => {
         const isOld = outcome === Errors.authOldRevision || outcome === Errors.userEmpty;
@@ -214,14 +252,17 @@ export function writeFor(
         if (isNewer && attemptsLeft > 0 && !call.isOver()) attempt(attemptsLeft - 1, isUpToDate);
         else answer(outcome);
       });
-    } else if (isUpToDate) answer(Errors.userEmpty);
-    else {
-      // Authentication may have been turned off, and this member does not know it yet.
-      server.read((refusal) => {
-        if (refusal === undefined) attempt(attemptsLeft, true);
-        else answer(refusal);
-      });
+    } else if (isUpToDate) {
+      answer((isAboutUsers ? server.state.auth.rootRefusal(author) : undefined) ?? refusal);
+    } else {
+      // This member may not know yet that the user was added, or authentication turned off.
+      attemptAfterRead(attemptsLeft);
     }
   };
-  attempt(AUTH_CHANGES_OUTLIVED_MAX, false);
+  const attemptAfterRead = (attemptsLeft: number): void =>
+    server.read((error) => (error === undefined ? attempt(attemptsLeft, true) : answer(error)));
+  // These entries are authorized by name alone, so a lagging member would accept an old password's token.
+  const needsRead = isAboutUsers && kind !== RequestKind.authStatus && rechecksOpenCalls(server);
+  if (needsRead) attemptAfterRead(AUTH_CHANGES_OUTLIVED_MAX);
+  else attempt(AUTH_CHANGES_OUTLIVED_MAX, false);
 }

@@ -8,6 +8,7 @@
 
 import { Code, etcdError } from '../../base/errors.js';
 import { callWith } from '../../client/calls/call-port.js';
+import { prefixEnd } from '../../client/calls/keys.js';
 import { LeaderWatch } from '../../client/streams/leader-watch.js';
 import { guarded, headRequest, removal } from '../../client/streams/line.js';
 import type { ServerCall } from '../../rpc/server-call.js';
@@ -116,7 +117,12 @@ function observe(inProcess: InProcess, call: ServerCall, { name }: LeaderRequest
     {},
     {
       onLeader: (header, kv) => {
-        if (!call.send(encodeLeaderResponse({ header, kv }))) watch.pause();
+        // The inner watch covers only the leader's key.
+        const refusal = port.keyRefusal('read', `${name}/`, prefixEnd(`${name}/`));
+        if (refusal !== undefined) {
+          watch.cancel();
+          inProcess.end(call, refusal);
+        } else if (!call.send(encodeLeaderResponse({ header, kv }))) watch.pause();
       },
       onVacant: () => call.release?.(),
       onEnd: (status) => inProcess.end(call, status),

@@ -3,9 +3,11 @@
 //
 // The outer call was let in already and is the one that is counted: the inner ones pass neither
 // interceptor nor observer. They end with the outer call, and it ends with the server.
+// They carry no token, which could expire during a wait, but the outer call's grant.
 
+import type { KeyRight } from '../../auth/auth-store.js';
 import { EMPTY_BYTES } from '../../base/bytes.js';
-import { Code, Errors, type EtcdError } from '../../base/errors.js';
+import { Code, Errors, type EtcdError, isEtcdError } from '../../base/errors.js';
 import type { CallPort, Target, UnaryDone } from '../../client/calls/call-port.js';
 import { backoffMs, isTransient } from '../../client/calls/transient.js';
 import type { Host } from '../../host/host.js';
@@ -24,7 +26,16 @@ import {
   type LocalCallOptions,
 } from '../../rpc/grpc/local-call.js';
 import type { GrpcMethods, Peer, ServerCall } from '../../rpc/server-call.js';
-import { IDENTITY_FIELDS } from './callers.js';
+import {
+  decodeTxnRequest,
+  decodeTxnResponse,
+  encodeTxnRequest,
+} from '../../wire/gen/etcdserverpb.js';
+import { TXN_KEYS } from '../methods/key-rules.js';
+import { Namespace } from '../methods/namespace.js';
+import type { MemberView } from '../server-views.js';
+import { CallGrant } from './call-grant.js';
+import { identityOf } from './callers.js';
 
 /** In-process messages have no length of their own: the outer request was measured. */
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
@@ -36,18 +47,22 @@ interface WaitingWork {
   cancel(): void;
 }
 
+export interface CallerPort extends CallPort {
+  /** Why the caller no longer has this permission, on keys as it names them. */
+  keyRefusal(right: KeyRight, key: string, rangeEnd: string): EtcdError | undefined;
+}
+
 export class InProcess {
-  private readonly host: Host;
+  private readonly server: MemberView;
   private readonly methods: GrpcServer;
   /** Outer calls that wait for something, with what they wait for. */
   private readonly waiting = new Map<ServerCall, WaitingWork>();
-  private readonly innerPeers = new WeakSet<Peer>();
   /** A cancel listener may run before its call is over. */
   private readonly cancelled = new WeakSet<ServerCall>();
 
-  constructor(methods: GrpcMethods, host: Host) {
-    this.host = host;
-    const { clock, timers, compression } = host;
+  constructor(methods: GrpcMethods, server: MemberView) {
+    this.server = server;
+    const { clock, timers, compression } = server.host;
     this.methods = new GrpcServer({
       ...{ clock, timers, compression, methods },
       receiveBytesMax: MESSAGE_BYTES_MAX,
@@ -57,21 +72,24 @@ export class InProcess {
   }
 
   /** Calls in the name of whoever made `outer`. */
-  portOf(outer: ServerCall): CallPort {
-    const metadata = IDENTITY_FIELDS.flatMap((name) =>
-      outer.metadataAll(name).map((value) => [name, value] as const),
-    );
+  portOf(outer: ServerCall): CallerPort {
+    const { server } = this;
     const { authority, trace } = outer;
-    const peer = { ...outer.peer };
-    this.innerPeers.add(peer);
+    const grant = new CallGrant(server, outer);
+    const who = identityOf(server, outer);
+    // A JWT that is already too old for keys must not get the current revision from the grant.
+    const isOld = !isEtcdError(who) && who.authRevision < server.state.auth.root().authRevision;
+    const peer = { ...outer.peer, identify: () => (isOld ? who : grant.identity()) };
     const isAbandoned = (): boolean => outer.isAbandoned?.() || this.cancelled.has(outer);
-    const options = { peer, authority, metadata, trace, isAbandoned, account: outer.origin };
-    return new InProcessPort(this.host, this.methods, options, (error) => this.fail(outer, error));
+    const options = { peer, authority, metadata: [], trace, isAbandoned, account: outer.origin };
+    return new InProcessPort(server, grant, this.methods, options, (error) =>
+      this.fail(outer, error),
+    );
   }
 
   /** Whether a call was made through `portOf`. */
   isInner(call: ServerCall): boolean {
-    return this.innerPeers.has(call.peer);
+    return call.peer.identify !== undefined;
   }
 
   /** `work` goes on until `end`, or until the outer call is gone. */
@@ -104,22 +122,32 @@ export class InProcess {
   }
 }
 
-class InProcessPort implements CallPort {
+class InProcessPort implements CallerPort {
   readonly host: Host;
+  private readonly server: MemberView;
+  private readonly grant: CallGrant;
   private readonly methods: GrpcServer;
   private readonly options: LocalCallOptions;
   private readonly failOuter: (error: EtcdError) => void;
 
   constructor(
-    host: Host,
+    server: MemberView,
+    grant: CallGrant,
     methods: GrpcServer,
     options: LocalCallOptions,
     failOuter: (error: EtcdError) => void,
   ) {
     this.failOuter = failOuter;
-    this.host = host;
+    this.host = server.host;
+    this.server = server;
+    this.grant = grant;
     this.methods = methods;
     this.options = options;
+  }
+
+  keyRefusal(right: KeyRight, key: string, rangeEnd: string): EtcdError | undefined {
+    const prefix = this.grant.tenant?.keyPrefix ?? '';
+    return this.grant.keyRefusal(right, prefix + key, rangeEnd && prefix + rangeEnd);
   }
 
   unary(target: Target, request: Uint8Array, _options: CallOptions, done: UnaryDone): ClientCall {
@@ -133,17 +161,47 @@ class InProcessPort implements CallPort {
     return this.send(target.path, request, { ...this.options, onOverdue }, done);
   }
 
-  /** A cleanup cannot be cancelled. It ends with a response, a permanent error or the member. */
-  private cleanUp(path: string, request: Uint8Array, done: UnaryDone, failures = 0): ClientCall {
-    this.send(path, request, { ...this.options, isAbandoned: undefined }, (status, answer) => {
-      const isFinal = status.code === Code.ok || status.message === Errors.stopped.message;
-      if (isFinal || !isTransient(this, status)) done(status, answer);
-      else
-        this.host.timers.after(backoffMs(failures), () =>
-          this.cleanUp(path, request, done, failures + 1),
-        );
+  /**
+   * A cleanup is a Txn that deletes the key that this call wrote, if it is unchanged. That key would
+   * block the lock, so the member deletes it as root if the caller has lost access to it.
+   */
+  private cleanUp(path: string, request: Uint8Array, done: UnaryDone): ClientCall {
+    const { server, grant } = this;
+    const { peer } = this.options;
+    this.persist(path, request, peer, (status, answer) => {
+      const isDeleted = status.code === Code.ok && decodeTxnResponse(answer).succeeded;
+      if (isDeleted || !server.isRunning() || !server.state.auth.isEnabled)
+        return done(status, answer);
+      const space = new Namespace(grant.tenant?.keyPrefix ?? '');
+      const stored = TXN_KEYS.request(space, decodeTxnRequest(request));
+      if (isEtcdError(stored)) return done(status, answer);
+      const root = { ...peer, identify: () => server.state.auth.root() };
+      this.persist(path, encodeTxnRequest(stored), root, done);
     });
     return { cancel: () => undefined };
+  }
+
+  /** It cannot be cancelled, and ends with a response, a permanent error or the member. */
+  private persist(
+    path: string,
+    request: Uint8Array,
+    peer: Peer,
+    done: UnaryDone,
+    failures = 0,
+  ): void {
+    this.send(
+      path,
+      request,
+      { ...this.options, peer, isAbandoned: undefined },
+      (status, answer) => {
+        const isFinal = status.code === Code.ok || status.message === Errors.stopped.message;
+        if (isFinal || !isTransient(this, status)) done(status, answer);
+        else
+          this.host.timers.after(backoffMs(failures), () =>
+            this.persist(path, request, peer, done, failures + 1),
+          );
+      },
+    );
   }
 
   private send(
@@ -178,7 +236,6 @@ class InProcessPort implements CallPort {
     };
   }
 
-  /** The token is the caller's: we have no other. */
   renewsToken(): boolean {
     return false;
   }

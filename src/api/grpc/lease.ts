@@ -30,7 +30,7 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { answer, endWithCall, guardStream } from './answers.js';
-import { callerRefusal, identityOf, writeFor } from './callers.js';
+import { callerRefusal, identityOf, userRefusal, writeFor } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
 import { LongList, PART_ITEMS } from './long-list.js';
@@ -221,7 +221,7 @@ function holderOf(server: LeaseServer, call: ServerCall, id: LeaseId): Identity 
   const who = identityOf(server, call);
   if (isEtcdError(who)) return who;
   if (who === NOBODY) return Errors.userEmpty;
-  return leaseRefusal(server.state, who, id, 'write') ?? who;
+  return leaseRefusal(server.state, who, id, 'write') ?? userRefusal(server, who) ?? who;
 }
 
 function encodeIds(part: LeaseId[]): Uint8Array {

@@ -75,7 +75,7 @@ function alarm(
     call.fail(UNKNOWN_ALARM_ACTION);
     return;
   }
-  const refusal = callerRefusal(server, call, action === AlarmAction.get ? 'user' : 'root');
+  const refusal = callerRefusal(server, call, action === AlarmAction.get ? 'credential' : 'root');
   if (refusal !== undefined) {
     call.fail(refusal);
     return;

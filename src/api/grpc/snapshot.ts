@@ -22,6 +22,7 @@ import type { ServerCall } from '../../rpc/server-call.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import { encodeSnapshotResponse, newSnapshotResponse } from '../../wire/gen/etcdserverpb.js';
 import type { MemberView } from '../server-views.js';
+import { CallGrant } from './call-grant.js';
 import type { Handler } from './handlers.js';
 
 const TOO_MANY = etcdError(
@@ -50,6 +51,7 @@ export function snapshotHandler(server: MemberView): Handler {
 class DatabaseStream {
   private readonly server: MemberView;
   private readonly call: ServerCall;
+  private readonly grant: CallGrant;
   /** Nothing of it is left. */
   private readonly ended: () => void;
   private readonly sum: IncrementalHash;
@@ -65,6 +67,7 @@ class DatabaseStream {
   constructor(server: MemberView, call: ServerCall, ended: () => void) {
     this.server = server;
     this.call = call;
+    this.grant = new CallGrant(server, call);
     this.ended = ended;
     this.sum = server.host.crypto.sha256();
     this.startUs = server.host.clock.monotonicUs();
@@ -110,6 +113,12 @@ class DatabaseStream {
 
   /** All of it, whatever waits: as much as a socket is given in one turn. */
   private sendPiece(pin: RootPin, piece: Uint8Array): void {
+    const refusal = this.server.isRunning() ? this.grant.rootRefusal() : undefined;
+    if (refusal !== undefined) {
+      this.end();
+      this.call.fail(refusal);
+      return;
+    }
     let leftBytes = pin.sizeBytes - this.readBytes + piece.length;
     let hasRoom = true;
     for (let at = 0; at < piece.length; at += SNAPSHOT_BLOB_BYTES) {

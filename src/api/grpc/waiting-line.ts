@@ -2,13 +2,14 @@
 // of its own (60 s, as etcd's). The caller renews its own lease, so that a hung caller drops out of
 // the wait queue. A lease granted here is renewed while the call waits, as the caller cannot know it.
 
+import type { EtcdError } from '../../base/errors.js';
 import type { CallOptions } from '../../rpc/grpc/grpc-channel.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import { type CallPort, callWith } from '../../client/calls/call-port.js';
-import { type Place, PlaceInLine } from '../../client/streams/line.js';
+import { keyOf, type Place, PlaceInLine } from '../../client/streams/line.js';
 import { Renewal } from '../../client/streams/renewal.js';
 import { decodeLeaseGrantResponse, encodeLeaseGrantRequest } from '../../wire/gen/etcdserverpb.js';
-import type { InProcess } from './in-process.js';
+import type { CallerPort, InProcess } from './in-process.js';
 
 const GRANT = { path: '/etcdserverpb.Lease/LeaseGrant', isRepeatable: false };
 const OWN_LEASE_SECONDS = 60;
@@ -52,7 +53,7 @@ class Waiting {
   constructor(
     inProcess: InProcess,
     call: ServerCall,
-    port: CallPort,
+    port: CallerPort,
     request: LineRequest,
     lease: bigint,
     answerOf: (place: Place, lease: bigint) => Uint8Array,
@@ -61,16 +62,22 @@ class Waiting {
     this.port = port;
     this.lease = lease;
     const line = { prefix: `${name}/`, lease, value, replacesValue, call: NO_OPTIONS };
+    // Waiting only reads, but a caller that could not join the queue now must not win.
+    let refusal: EtcdError | undefined;
+    const isAbandoned = (): boolean => {
+      refusal = port.keyRefusal('write', keyOf(line), '');
+      return refusal !== undefined || call.isAbandoned?.() === true;
+    };
     this.place = new PlaceInLine(
       port,
-      { ...line, isInProcess: true, isAbandoned: () => call.isAbandoned?.() === true },
+      { ...line, isInProcess: true, isAbandoned },
       {
         onWait: () => {
           if (request.lease === 0n) this.keepAlive();
         },
         onEnd: (status, place) => {
           this.renewal?.stop();
-          inProcess.end(call, place === undefined ? status : answerOf(place, lease));
+          inProcess.end(call, place === undefined ? (refusal ?? status) : answerOf(place, lease));
         },
       },
     );

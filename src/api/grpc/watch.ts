@@ -9,10 +9,18 @@
 //   the progress that covers them.
 // - A client that does not read costs at most what `send` lets wait: its requests are not read
 //   either, and its watchers go on from the store when it has drained.
+// - After a change of users or roles, a watcher is authorized again before its next event.
 // Source: etcd server/etcdserver/api/v3rpc/watch.go.
 
 import type { KeySpace } from '../../base/key-space.js';
-import { Code, codeName, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import {
+  Code,
+  codeName,
+  type EtcdError,
+  Errors,
+  etcdError,
+  isEtcdError,
+} from '../../base/errors.js';
 import {
   GRPC_OVERHEAD_BYTES,
   WATCH_REQUESTS_PER_TURN,
@@ -22,7 +30,13 @@ import type { Scalar } from '../../base/metrics.js';
 import type { Revision } from '../../base/units.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
-import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
+import {
+  endOf,
+  rangeEndOf,
+  type Watcher,
+  WatchVariant,
+  type WatchSink,
+} from '../../mvcc/watch/watchers.js';
 import type { CallEvents, Peer, ServerCall } from '../../rpc/server-call.js';
 import { Share, SharedBudget } from '../../rpc/share.js';
 import {
@@ -33,17 +47,25 @@ import {
   type WatchResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
-import { identityOf } from './callers.js';
+import { SHARED_MARK } from '../methods/sharing.js';
+import { CallGrant } from './call-grant.js';
+import { identityOf, rechecksOpenCalls } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
-import { coversTenantKeys, isRevoked, type WatchGrant } from './watch-grants.js';
 import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
 import { ConnectionPace, WatchPace } from '../../mvcc/watch/watch-pace.js';
 import type { WatchServer } from '../server-views.js';
 
-/** How often watch streams are checked for users that have left their tenant. */
-const TENANT_WATCH_CHECK_MS = 1000;
+/** How often watch streams are checked for logins that have ended. */
+const LOGIN_CHECK_MS = 1000;
+/** Only after this code does clientv3 log in again and resume its watchers. */
+const LOGIN_NEEDED = etcdError(
+  Code.unavailable,
+  'etcdserver: the credentials of this watch stream are no longer valid; log in and open it again',
+);
+/** The `authRevision` of a cancelled watcher that is still in the feed. */
+const REVOKED = -1;
 
 /** Watch id of what concerns no single watcher. */
 const NO_WATCHER = -1n;
@@ -65,6 +87,7 @@ export class WatchService {
   private readonly paces = new WeakMap<Peer, ConnectionPace>();
   private readonly memberPace: WatchPace;
   private checkTimer: TimerHandle | undefined;
+  private checkedAuthRevision = 0;
 
   constructor(server: WatchServer) {
     this.tenantsBudget = new SharedBudget(server.options.watchersBytes);
@@ -97,12 +120,16 @@ export class WatchService {
     return share;
   }
 
-  /** Ends the streams with a revoked grant even if they have no events, which frees their share. */
-  checkGrantsLater(): void {
-    this.checkTimer ??= this.server.host.timers.after(TENANT_WATCH_CHECK_MS, () => {
+  /** Ends streams even if they have no events, so that clients log in and tenants get their share back. */
+  checkLoginsLater(): void {
+    this.checkTimer ??= this.server.host.timers.after(LOGIN_CHECK_MS, () => {
       this.checkTimer = undefined;
-      for (const stream of this.streams) stream.checkGrants();
-      if (this.streams.size > 0 && this.server.isRunning()) this.checkGrantsLater();
+      if (this.streams.size === 0 || !this.server.isRunning()) return;
+      const { revision } = this.server.state.auth;
+      if (revision !== this.checkedAuthRevision)
+        for (const stream of this.streams) stream.checkLogin();
+      this.checkedAuthRevision = revision;
+      this.checkLoginsLater();
     });
   }
 }
@@ -115,10 +142,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   readonly call: ServerCall;
   private readonly pace: ConnectionPace;
   readonly watchers = new Map<bigint, Watcher>();
-  /** Of the watchers that can see tenants' keys, and the auth revision at which all were valid. */
-  private grants: Map<Watcher, WatchGrant> | undefined;
-  private grantsRevision = 0;
-  private isDenied = false;
+  private readonly grant: CallGrant;
+  /** The tenant's share of the memory for watchers, which includes `bytes`. */
+  private share: Share | undefined;
+  private isHalfClosed = false;
   /** Of a traced stream, by id. */
   private spans: Map<bigint, { end(): void }> | undefined;
   private nextId = 0n;
@@ -140,6 +167,8 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.service = service;
     this.server = service.server;
     this.call = call;
+    this.grant = new CallGrant(this.server, call);
+    if (rechecksOpenCalls(this.server)) service.checkLoginsLater();
     this.pace = service.paceOf(call.peer);
     this.server.metrics.store.watchStreams.value += 1;
     service.streams.add(this);
@@ -157,10 +186,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.service.streams.delete(this);
     this.server.metrics.store.watchStreams.value -= 1;
     this.progressTimer?.cancel();
-    this.service.watchersBytes -= this.bytes;
-    this.bytes = 0;
-    for (const [watcher, { tenant }] of this.grants ?? []) tenant?.share.add(-bytesOf(watcher));
-    this.grants = undefined;
+    this.count(-this.bytes);
     this.server.watch.removeAll(this.watchers.values());
   }
 
@@ -190,14 +216,17 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     if (!this.isFull) this.call.resume();
   }
 
-  onHalfClose(): void {}
+  onHalfClose(): void {
+    this.isHalfClosed = true;
+  }
 
   private create(request: WatchCreateRequest): void {
+    this.checkLogin();
+    if (this.hasEnded) return;
     const key = request.key === '' ? '\0' : request.key;
     const end = endOf(key, request.rangeEnd);
     const bytes = bytesOf({ key, end: end ?? '' });
-    const grant = this.grantFor(key, request.rangeEnd);
-    const refusal = this.refuse(request, end, bytes, grant);
+    const refusal = this.refuse(request, end, bytes);
     if (refusal !== undefined || end === undefined) {
       const fields = { watchId: NO_WATCHER, created: true, canceled: true, cancelReason: refusal };
       this.tell(this.server.state.store.currentRevision, fields);
@@ -217,44 +246,12 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
       startRevision: request.startRevision,
       isFragmented: request.fragment,
     });
+    watcher.authRevision = this.authRevision();
     this.watchers.set(id, watcher);
     const startRevision = request.startRevision || this.server.state.store.currentRevision;
     this.oldestRevision = Math.min(this.oldestRevision, startRevision);
     this.count(bytes);
     if (request.progressNotify) this.notify(watcher);
-    if (grant === undefined) return;
-    this.grants ??= new Map();
-    this.grants.set(watcher, grant);
-    grant.tenant?.share.add(bytes);
-    if (this.server.state.tenants.areEnforced) this.service.checkGrantsLater();
-  }
-
-  private grantFor(key: string, rangeEnd: string): WatchGrant | undefined {
-    const { auth, tenants } = this.server.state;
-    if (!auth.isEnabled || !coversTenantKeys(key, rangeEnd)) return undefined;
-    const who = identityOf(this.server, this.call);
-    if (isEtcdError(who)) return undefined;
-    const found = tenants.ofUser(who.username);
-    const dataPrefix = isEtcdError(found) ? undefined : found?.dataPrefix;
-    const tenant =
-      dataPrefix === undefined
-        ? undefined
-        : { dataPrefix, share: this.service.shareOf(dataPrefix) };
-    return { username: who.username, key, rangeEnd, tenant };
-  }
-
-  /** False: a grant was revoked, and the stream has ended. HOT: bench/suites/watch. */
-  checkGrants(): boolean {
-    if (this.grants === undefined || this.isDenied) return !this.isDenied;
-    const { state, host } = this.server;
-    if (this.grantsRevision === state.auth.revision) return true;
-    this.grantsRevision = state.auth.revision;
-    this.isDenied = [...this.grants.values()].some((grant) => isRevoked(state, grant));
-    if (!this.isDenied) return true;
-    this.call.fail(Errors.permissionDenied);
-    // The feed may be in the middle of a delivery.
-    host.timers.endOfTurn(() => this.end());
-    return false;
   }
 
   private trace(id: bigint, key: string, request: WatchCreateRequest): void {
@@ -269,18 +266,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     request: WatchCreateRequest,
     end: string | undefined,
     bytes: number,
-    grant: WatchGrant | undefined,
   ): string | undefined {
     if (request.startRevision < 0) return Errors.compacted.message;
-    const { auth } = this.server.state;
-    if (auth.isEnabled) {
-      const who = identityOf(this.server, this.call);
-      const key = request.key === '' ? '\0' : request.key;
-      const refusal = isEtcdError(who) ? who : auth.keyRefusal(who, 'read', key, request.rangeEnd);
-      if (refusal !== undefined) return asGoPrints(refusal);
-      const tenant = grant && this.server.state.tenants.ofUser(grant.username);
-      if (isEtcdError(tenant)) return asGoPrints(tenant);
-    }
+    const refusal = this.authorize(request);
+    if (refusal !== undefined) return asGoPrints(refusal);
     if (end === undefined) return EMPTY_RANGE;
     const { watchId } = request;
     if (watchId === NO_WATCHER || (watchId !== 0n && this.watchers.has(watchId))) {
@@ -288,7 +277,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     }
     const isTooMuch =
       this.service.watchersBytes + bytes > this.server.options.watchersBytes ||
-      grant?.tenant?.share.fits(bytes) === false;
+      this.share?.fits(bytes) === false;
     return isTooMuch ? Errors.tooManyRequests.message : undefined;
   }
 
@@ -300,20 +289,94 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private count(bytes: number): void {
     this.bytes += bytes;
     this.service.watchersBytes += bytes;
+    this.share?.add(bytes);
   }
 
   private cancel(id: bigint): void {
     const watcher = this.watchers.get(id);
     if (watcher === undefined) return;
+    this.server.watch.remove(watcher);
+    this.forget(watcher, '');
+  }
+
+  private forget(watcher: Watcher, cancelReason: string): void {
+    const { id } = watcher;
     this.watchers.delete(id);
     this.spans?.get(id)?.end();
     this.spans?.delete(id);
     this.quiet.delete(watcher);
-    this.server.watch.remove(watcher);
     this.count(-bytesOf(watcher));
-    this.grants?.get(watcher)?.tenant?.share.add(-bytesOf(watcher));
-    this.grants?.delete(watcher);
-    this.tell(this.server.state.store.currentRevision, { watchId: id, canceled: true });
+    this.tell(this.server.state.store.currentRevision, {
+      watchId: id,
+      canceled: true,
+      cancelReason,
+    });
+  }
+
+  /** A new watcher needs a token that is valid now. From then on, the stream counts for its tenant. */
+  private authorize({ key, rangeEnd }: WatchCreateRequest): EtcdError | undefined {
+    const { auth, tenants } = this.server.state;
+    if (!auth.isEnabled) return undefined;
+    const who = identityOf(this.server, this.call);
+    if (isEtcdError(who)) return who;
+    const refusal = auth.keyRefusal(who, 'read', key || '\0', rangeEnd);
+    if (refusal !== undefined) return refusal;
+    const tenant = tenants.ofUser(who.username);
+    if (isEtcdError(tenant)) return tenant;
+    this.grant.bind();
+    if (tenant !== undefined && this.share === undefined) {
+      this.share = this.service.shareOf(tenant.dataPrefix);
+      this.share.add(this.bytes);
+    }
+    return undefined;
+  }
+
+  private authRevision(): number {
+    const { auth } = this.server.state;
+    return auth.isEnabled ? auth.revision : 0;
+  }
+
+  /** Not during a delivery, because the final progress would cover the event that is withheld. */
+  checkLogin(): void {
+    const reason = this.endReason();
+    if (reason === undefined) return;
+    if (reason === LOGIN_NEEDED) this.sendFinalProgress();
+    this.fail(reason);
+  }
+
+  private endReason(): EtcdError | undefined {
+    // A proxy may have shared this stream among several users before the checks began.
+    const isShared =
+      rechecksOpenCalls(this.server) && this.call.metadata(SHARED_MARK[0]) !== undefined;
+    const reason = this.grant.endReason();
+    return isShared || reason === Errors.invalidAuthToken ? LOGIN_NEEDED : reason;
+  }
+
+  /** Ends the watcher or the whole stream, unless it returns true. */
+  private reauthorize(watcher: Watcher): boolean {
+    if (watcher.authRevision === REVOKED) return false;
+    const endReason = this.endReason();
+    const refusal = endReason ?? this.grant.keyRefusal('read', watcher.key, rangeEndOf(watcher));
+    if (refusal === undefined) watcher.authRevision = this.authRevision();
+    else if (endReason !== undefined) this.fail(endReason);
+    // Its client may have a password, for which it got no token while authentication was off.
+    else if (watcher.authRevision === 0) this.fail(LOGIN_NEEDED);
+    else this.revoke(watcher, refusal);
+    return refusal === undefined;
+  }
+
+  private revoke(watcher: Watcher, refusal: EtcdError): void {
+    watcher.authRevision = REVOKED;
+    // The feed is in the middle of a delivery.
+    this.server.host.timers.endOfTurn(() => this.server.watch.remove(watcher));
+    this.forget(watcher, asGoPrints(refusal));
+    // A gateway client that ignores `canceled` would wait on this stream indefinitely.
+    if (this.isHalfClosed && this.watchers.size === 0) this.fail(refusal);
+  }
+
+  private fail(error: EtcdError): void {
+    this.end();
+    this.call.fail(error);
   }
 
   // ------------------------------------------------------------------------------------ progress
@@ -389,7 +452,6 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   // ------------------------------------------------------------------------------------ output
 
   private tell(revision: Revision, fields: Partial<WatchResponse>): void {
-    if (!this.checkGrants()) return;
     this.sent(this.call.sendChunks(controlMessage(this.server.header(revision), fields)));
   }
 
@@ -432,8 +494,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.call.origin?.noteWork(watcher, workUnits);
   }
 
+  /** HOT: bench/suites/watch. */
   deliver(watcher: Watcher, batch: EventBatch): void {
-    if (this.hasEnded || !this.checkGrants()) return;
+    if (this.hasEnded) return;
+    if (watcher.authRevision !== this.authRevision() && !this.reauthorize(watcher)) return;
     this.pace.count();
     this.service.events.value += batch.count;
     this.call.origin?.noteEvents(watcher, batch);

@@ -96,7 +96,7 @@ const RULES = {
     tenant: 'custom',
   },
   'Lease.LeaseTimeToLive': {
-    access: 'user',
+    access: 'credential',
     backpressure: 'handler',
     audit: ['ID'],
     keys: LEASE_KEYS,
@@ -115,7 +115,7 @@ const RULES = {
   'Cluster.MemberUpdate': { access: 'root', backpressure: 'none', audit: ['ID', 'peerURLs'] },
   // Clients probe a member's health with it.
   'Cluster.MemberList': {
-    access: 'late user',
+    access: 'late credential',
     backpressure: 'none',
     audit: [],
     skipsRateLimit: true,
@@ -125,12 +125,12 @@ const RULES = {
 
   // It needs root, unless it only lists the alarms.
   'Maintenance.Alarm': {
-    access: 'late user',
+    access: 'late credential',
     backpressure: 'none',
     audit: ['action', 'memberID', 'alarm'],
   },
   'Maintenance.Status': {
-    access: 'user',
+    access: 'credential',
     backpressure: 'none',
     audit: [],
     learner: 'serves',
@@ -243,7 +243,7 @@ const RULES = {
 
   // Its handler looks up the caller's tenant.
   'Usage.KeyUsage': {
-    access: 'user',
+    access: 'credential',
     backpressure: 'handler',
     audit: ['prefix'],
     keys: USAGE_KEYS,

@@ -11,11 +11,14 @@ export type MethodName = keyof MethodTypes;
 /** What a caller needs while authentication is enabled. */
 export type Need =
   | 'nothing'
-  /** A valid token or certificate, whose user need not exist. Checked before the handler runs. */
+  /** A valid token or certificate, whose user need not exist, so only for reads. Checked before the handler runs. */
+  | 'credential'
+  /** A user that exists. Checked before the handler runs. */
   | 'user'
   /** The root role. Checked before the handler runs. */
   | 'root'
   /** The same, but the handler calls `callerRefusal` itself, because other errors come first. */
+  | 'late credential'
   | 'late user'
   | 'late root'
   /** Permissions on the keys of the request, which the handler checks. */

@@ -27,7 +27,6 @@ import { LEASE_HANDLERS, translateLease } from './leases.js';
 import { Quota } from './quota.js';
 import { RateLimit } from './rate-limit.js';
 import type { Scope, TenantHandler } from './scope.js';
-import { NOT_SHAREABLE, SHARED_MARK } from './sharing.js';
 import { type CallTranslation, TranslatedCall } from './translated-call.js';
 
 /** A tenant's burst runs at this multiple of its rate limit, so that it does not delay others. */
@@ -101,11 +100,7 @@ class Router {
     const tenant = server.state.tenants.ofUser(who.username);
     if (isEtcdError(tenant)) call.fail(tenant);
     else if (tenant !== undefined) {
-      if (call.metadata(SHARED_MARK[0]) !== undefined) call.fail(NOT_SHAREABLE);
-      else
-        this.admit(call, route, tenant, () =>
-          this.serve(call, route, request, tenant, who.username),
-        );
+      this.admit(call, route, tenant, () => this.serve(call, route, request, tenant, who.username));
     } else if (isSynced || method.kind === 'stream' || !this.mayHaveJoined(route, who.username)) {
       method.run(call, request);
     } else {

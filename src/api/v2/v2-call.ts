@@ -277,7 +277,12 @@ export class V2Call implements BodyHolder {
 
   refuse(status: GrpcStatus): void {
     const { code, message } = status;
-    const denials = [Errors.userEmpty, Errors.authFailed, Errors.invalidAuthToken];
+    const denials = [
+      Errors.userEmpty,
+      Errors.authFailed,
+      Errors.invalidAuthToken,
+      Errors.authOldRevision,
+    ];
     const isDenied =
       code === Code.unauthenticated || denials.some((one) => message.endsWith(one.message));
     if (message.endsWith(Errors.permissionDenied.message))

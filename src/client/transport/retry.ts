@@ -24,6 +24,9 @@ import { CANCELED, UNHEALTHY } from '../calls/statuses.js';
 import type { Target, UnaryDone } from '../calls/call-port.js';
 import { hadNoEffect, isFromLearner } from '../calls/transient.js';
 
+/** A token that the proxy forwards may be an old JWT, which only its client can replace. */
+const FORWARDED_SENDINGS_MAX = 2;
+
 export class RetriedCall implements ClientCall {
   private readonly access: Access;
   private readonly target: Target;
@@ -122,7 +125,12 @@ export class RetriedCall implements ClientCall {
   }
 
   private mayRepeat(status: GrpcStatus): boolean {
-    if (this.access.credentials.wasOvertaken(status)) return true;
+    if (this.access.credentials.wasOvertaken(status)) {
+      const forwardsToken = this.options.metadata?.some(
+        ([name]) => name === 'token' || name === 'authorization',
+      );
+      return !forwardsToken || this.sendings < FORWARDED_SENDINGS_MAX;
+    }
     if (status.code === Code.unavailable) return this.target.isRepeatable || hadNoEffect(status);
     return isFromLearner(status) && this.access.balance.endpointCount > 1;
   }

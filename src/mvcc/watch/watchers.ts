@@ -63,6 +63,8 @@ export class Watcher implements WatchedRange {
   next: Revision;
   /** Cancelled, compacted, or its stream is gone. */
   isOver = false;
+  /** For its sink: the auth revision at which it was last authorized; 0 without authentication. */
+  authRevision = 0;
   interest: Interest | undefined = undefined;
   place = 0;
 
@@ -83,6 +85,11 @@ export function endOf(key: string, rangeEnd: string): string | undefined {
   if (rangeEnd === '') return SINGLE;
   if (rangeEnd === '\0') return END_OF_KEYS;
   return key < rangeEnd ? rangeEnd : undefined;
+}
+
+/** The inverse of `endOf`. */
+export function rangeEndOf({ end }: WatchedRange): string {
+  return end === END_OF_KEYS ? '\0' : end;
 }
 
 export class Interest implements WatchedRange {

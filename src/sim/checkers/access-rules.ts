@@ -5,6 +5,9 @@
 //              changes no key
 //   answers    leave a member only for who had the right by the entry that it has applied last; who
 //              had it is not refused
+//   events     leave a member only for a user that has the permission and the password of its login,
+//              whether the member applied a removal or received it in a snapshot; only a watcher
+//              without the permission is cancelled
 //   logins     succeed with the password of that moment, and with no other one; a token ends with
 //              its password, its user, and when authentication is turned off
 //   databases  hold the users, roles and alarms of their entry at each start
@@ -34,6 +37,7 @@ import {
   decodeRangeRequest,
   decodeTxnRequest,
   decodeWatchRequest,
+  decodeWatchResponse,
   newRangeRequest,
   type RequestOp,
 } from '../../wire/gen/etcdserverpb.js';
@@ -171,6 +175,23 @@ export class AccessRules {
       violation(`${call.path} is refused behind entry ${index}, where everybody may do all`);
     }
     if (call.path === ALARM && answer.message === '') this.checkAlarms(call, answer, last);
+  }
+
+  /** A message of an established watch leaves. Its token need not be valid any more. */
+  streamed(call: AskedCall, message: Uint8Array, view: MemberView): void {
+    const { auth, index } = this.at(view.appliedIndex());
+    const login = this.logins.get(call.token ?? '');
+    const { username = 'nobody', index: loginIndex = 0 } = login ?? {};
+    const hasPassword = loginIndex >= (auth.users.get(username)?.sinceIndex ?? 0);
+    const needs = keyNeeds(KEY_METHODS[call.path](call.bytes));
+    const mayRead = !auth.isEnabled || (hasPassword && hasRights(auth, username, needs));
+    const { events, cancelReason } = decodeWatchResponse(message);
+    if (!mayRead && events.length > 0)
+      violation(`${username} receives events without access after entry ${index}`);
+    if (mayRead && cancelReason !== '')
+      violation(
+        `${username} has access after entry ${index}, and loses a watcher: ${cancelReason}`,
+      );
   }
 
   private checkRights(call: AskedCall, answer: DirectAnswer, meanwhile: readonly Moment[]): void {

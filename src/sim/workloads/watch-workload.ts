@@ -145,7 +145,8 @@ class Follower {
   private whoWatches(): AccountClient | undefined {
     const { accounts, prng } = this.options;
     if (accounts === undefined) return undefined;
-    const isRoot = this.isCalm || !prng.chance(1, OTHERS_ONE_IN);
+    // A stream must last long to see its user's access removed.
+    const isRoot = this.isCalm || !(this.isFaithful || prng.chance(1, OTHERS_ONE_IN));
     return accounts[isRoot ? 0 : prng.below(accounts.length)];
   }
 

@@ -14,8 +14,8 @@ const PEER: Peer = {
 };
 const FULL_BYTES = 2000;
 
-/** The first message of each side. */
-export type Begun = (request: Uint8Array, message: Uint8Array) => void;
+/** Receives each message of the member, with the client's first request. */
+export type Sent = (request: Uint8Array, message: Uint8Array) => void;
 
 export class DirectStream implements ServerCall {
   readonly path: string;
@@ -24,8 +24,7 @@ export class DirectStream implements ServerCall {
   readonly deadlineUs = Number.POSITIVE_INFINITY;
   readonly callsOpen = 0;
   private readonly token: string | undefined;
-  /** Until it is called. */
-  private begun: Begun | undefined;
+  private readonly sent: Sent;
   private firstRequest: Uint8Array | undefined;
   private events: CallEvents | undefined;
   private cancelListener: ((reason: CancelReason) => void) | undefined;
@@ -37,10 +36,10 @@ export class DirectStream implements ServerCall {
   private isPaused = false;
   private over = false;
 
-  constructor(path: string, token: string | undefined, begun: Begun) {
+  constructor(path: string, token: string | undefined, sent: Sent) {
     this.path = path;
     this.token = token;
-    this.begun = begun;
+    this.sent = sent;
   }
 
   // ------------------------------------------------------------------------------ the client's end
@@ -120,9 +119,7 @@ export class DirectStream implements ServerCall {
 
   send(message: Uint8Array): boolean {
     if (this.over) return true;
-    const { begun, firstRequest } = this;
-    this.begun = undefined;
-    if (firstRequest !== undefined) begun?.(firstRequest, message);
+    if (this.firstRequest !== undefined) this.sent(this.firstRequest, message);
     // A copy: a message that changes after it was sent must be noticed.
     this.waiting.push(message.slice());
     this.waitingBytes += message.length;

@@ -232,6 +232,7 @@ export function urlOf(name: string): string {
 /** A request as the listener of the peer port hands it on. */
 function exchangeOf(question: PeerQuestion, done: (answer: PeerAnswer) => void): HttpExchange {
   const exchange: Partial<HttpExchange> = {
+    peer: { address: { kind: 'unix', path: '' }, certificate: undefined, secure: false },
     method: question.method,
     path: question.path,
     encodedPath: question.path,

@@ -148,6 +148,10 @@ test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t
 
   const added = new Set<string>();
   t.after(blue.watch((await blue.list()).revision, added));
+  // None of these changes takes anything from blue, so its watches continue.
+  await auth.userAdd({ name: 'other', password: 'other' });
+  await auth.userDelete({ name: 'other' });
+  await auth.userChangePassword({ name: 'blue', password: 'unused' });
   const ofRed = [...(await create(red, 'same', 50)), ...(await create(red, 'red', 50))];
   const ofBlue = [...(await create(blue, 'same', 50)), ...(await create(blue, 'blue', 50))];
   assert.deepEqual([ofRed.length, ofBlue.length], [100, 100]);
