@@ -16,12 +16,14 @@ import {
   newWatchRequest,
 } from '../../wire/gen/etcdserverpb.js';
 import type { AccountClient } from './account.js';
+import { StandingWatch } from './standing-watch.js';
 import type { History } from '../checkers/history.js';
 import type { MemberStream } from '../simulated-member.js';
 import { WatchChecker, type WatchedKeys } from '../checkers/watch-checker.js';
 import type { World } from '../world/world.js';
 
 const WATCHERS = 4;
+const STANDING_WATCHES_PER_USER = 3;
 const LAST_KEY = '\xff';
 const STEP_US_MAX = 400_000;
 /** Long enough for a full stream and for compactions to pass by. */
@@ -49,9 +51,14 @@ export interface WatchWorkloadOptions {
 export class WatchWorkload {
   private readonly options: WatchWorkloadOptions;
   private readonly watchers: Follower[] = [];
+  private readonly standing: StandingWatch[];
 
   constructor(options: WatchWorkloadOptions) {
     this.options = options;
+    const users = options.accounts?.slice(1) ?? [];
+    this.standing = users.flatMap((user) =>
+      Array.from({ length: STANDING_WATCHES_PER_USER }, () => new StandingWatch(options, user)),
+    );
   }
 
   start(): void {
@@ -60,6 +67,7 @@ export class WatchWorkload {
       this.watchers.push(follower);
       follower.step();
     }
+    for (const watch of this.standing) watch.step();
   }
 
   /** The member serves again. */
@@ -72,6 +80,7 @@ export class WatchWorkload {
   /** From now on all read, and nobody breaks off. */
   calm(): void {
     for (const watcher of this.watchers) watcher.isCalm = true;
+    for (const watch of this.standing) watch.isStopped = true;
   }
 
   /** Everybody has seen all that was published. */
@@ -145,8 +154,7 @@ class Follower {
   private whoWatches(): AccountClient | undefined {
     const { accounts, prng } = this.options;
     if (accounts === undefined) return undefined;
-    // A stream must last long to see its user's access removed.
-    const isRoot = this.isCalm || !(this.isFaithful || prng.chance(1, OTHERS_ONE_IN));
+    const isRoot = this.isCalm || !prng.chance(1, OTHERS_ONE_IN);
     return accounts[isRoot ? 0 : prng.below(accounts.length)];
   }
 
