@@ -3,8 +3,9 @@
 // revoked leases go through it, which no script on a stream would write.
 
 import type { Session } from './channel.js';
-import type { Judge } from './judge.js';
+import { type Judge, metadataOf } from './judge.js';
 import { decode, encode, type Literal, type Plain } from './literal.js';
+import type { RowOptions } from './rows.js';
 import type { Method } from './schema.js';
 
 const WATCHED: Literal = { key: 'z/', range_end: 'z0', prev_kv: true };
@@ -20,11 +21,14 @@ export class EventLog {
   private readonly ours: Session;
 
   /** Watches from the newest revision on. */
-  constructor(judge: Judge) {
+  constructor(judge: Judge, caller: RowOptions = {}) {
     this.judge = judge;
     this.method = judge.method('Watch.Watch');
-    this.theirs = judge.theirs.channel.open(this.method.path, { deadlineMs: 3_600_000 });
-    this.ours = judge.ours.channel.open(this.method.path, { deadlineMs: 3_600_000 });
+    [this.theirs, this.ours] = [judge.theirs, judge.ours].map(({ channel, names }) => {
+      const metadata = metadataOf(caller, names);
+      if (typeof metadata === 'string') throw new Error(metadata);
+      return channel.open(this.method.path, { deadlineMs: 3_600_000, metadata });
+    });
     this.send({ create_request: WATCHED });
   }
 

@@ -177,7 +177,7 @@ function encodedOr(method: Method, request: Literal, names: Names): Uint8Array |
   }
 }
 
-function metadataOf(options: RowOptions, names: Names): Record<string, string> | string {
+export function metadataOf(options: RowOptions, names: Names): Record<string, string> | string {
   try {
     const lines = Object.entries(options.metadata ?? {});
     return Object.fromEntries(lines.map(([name, value]) => [name, withNames(value, names)]));

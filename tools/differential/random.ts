@@ -44,13 +44,13 @@ export async function runRandom(
   let ran = 0;
   let successes = 0;
   let hashes = 0;
-  const log = isLeftOut('Watch') ? undefined : new EventLog(judge);
-  await log?.begun();
   const callers =
     options.hasCallers === true
       ? new Callers(judge, new Prng(options.seed + 1), generator)
       : undefined;
   await callers?.begin();
+  const log = isLeftOut('Watch') ? undefined : new EventLog(judge, callers?.root);
+  await log?.begun();
   // Go etcd stores a compaction's hash only at its end, and only if the one before had ended.
   const finishCompaction = async (): Promise<void> => {
     if (known.compactionSettled) return;

@@ -100,9 +100,10 @@ async function compare(
   t: TestContext,
   flags: readonly string[],
   shared: readonly string[] = [],
+  ourFlags: readonly string[] = [],
 ): Promise<void> {
   const isReal = OUR_ETCD === GO_ETCD;
-  const pair = await startPair(t, OUR_ETCD, isReal ? REAL_FLAGS : [], shared);
+  const pair = await startPair(t, OUR_ETCD, isReal ? REAL_FLAGS : ourFlags, shared);
   const own = ['--seed', String(SEED + 20_240_606), ...(isReal ? ['--identical'] : [])];
   const { status, output } = await runTool(pair, [...flags, ...own]);
   assert.equal(status, 0, output);
@@ -115,7 +116,8 @@ test('our server answers as the real one does: signed tokens', { skip }, (t) => 
   const path = join(temporaryFolder(t, 'secret'), 'secret');
   writeFileSync(path, SIGNED_TOKENS_SECRET);
   const flags = ['--auth-token', `jwt,sign-method=HS256,priv-key=${path},ttl=1h`];
-  return compare(t, RUNS.signed, flags);
+  // Some of these tokens name no user, or predate its password. The flag must restore every response.
+  return compare(t, RUNS.signed, flags, ['--auth-strict-revocation=false']);
 });
 
 test('our server answers as the real one does: expired tokens', { skip }, (t) =>
