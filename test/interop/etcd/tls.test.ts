@@ -151,7 +151,7 @@ const CALLS: readonly (readonly [who: string, command: string])[] = [
   ['here', 'member list -w fields'],
   ['elsewhere', 'get a'],
   ['elsewhere', 'user list'],
-  ['elsewhere', 'lease grant 100'],
+  ['alice', 'lease grant 100'],
   ['without a name', 'get a'],
   ['without a name', 'user list'],
   ['without a name', 'lease list'],
