@@ -43,6 +43,20 @@ export const ACCESS_BUGS: readonly Bug[] = [
     says: /^u\d may not, and does/,
   },
   {
+    name: 'a watcher outlives its permission',
+    mistake: 'a watcher needs only a valid login to continue',
+    simulation: 'cluster',
+    edits: [
+      {
+        file: 'src/api/grpc/watch.ts',
+        find: 'if (refusal === undefined) watcher.authRevision = this.authRevision();',
+        replace:
+          'if (endReason === undefined && watcher.authRevision > 0) return true;\n    if (refusal === undefined) return true;',
+      },
+    ],
+    says: /^u\d receives events without access/,
+  },
+  {
     name: 'a login with a password that was changed meanwhile',
     mistake: 'what was right when it was compared is right when the login is applied',
     simulation: 'keys',
