@@ -185,7 +185,7 @@ export const CLUSTER_OPTIONS = optionRows([
     isExtension: true,
     type: 'bool',
     standard: String(MEMBER_DEFAULTS.checksRestore),
-    help: 'Compare the history, and the data after a restore, with each peer, and exchange no Raft messages with one that differs.',
+    help: 'Compare the history, and the data after a restore, with each peer, and exchange no Raft messages with one that differs. After etcdutl recover, also stop the old members.',
   },
   {
     name: 'auto-compaction-retention',

@@ -161,7 +161,8 @@ export interface FlagOptions {
   readonly turnClientsAway?: boolean | undefined;
   /**
    * Compare the history, and the data after a restore, with each peer, and exchange no Raft
-   * messages with one that differs. Default: `true`.
+   * messages with one that differs. After etcdutl recover, also stop the old members. Default:
+   * `true`.
    */
   readonly restoreCheck?: boolean | undefined;
   /** Auto compaction retention length. 0 means disable auto compaction. Default: `0`. */

@@ -11,7 +11,7 @@ import { ROOT } from '../harness/oracles.js';
 import { publicSurface } from './public-surface.js';
 import { recordFeatures } from './record-features.js';
 import { recordOperations } from './record-operations.js';
-import { recordSafeguards } from './record-safeguards.js';
+import { recordRecovery, recordSafeguards } from './record-safeguards.js';
 import { Recording } from './recording.js';
 import {
   COMPACTED_REVISION,
@@ -32,6 +32,7 @@ const parts = [
   ['features.json', 'features.json.gz', recordFeatures, '0.2.0'],
   ['operations.json', 'operations.json.gz', recordOperations, '0.4.0'],
   ['safeguards.json', 'safeguards.json.gz', recordSafeguards, '0.5.0'],
+  ['recovered.json', 'recovered.json.gz', recordRecovery, '0.7.0'],
 ].filter(([jsonName, , , since]) => isAtLeast(since) && isMissing(jsonName));
 assert.ok(parts.length > 0, `release ${version} is already recorded in ${target}`);
 

@@ -20,6 +20,19 @@ export async function recordSafeguards(recording) {
   };
 }
 
+/** A recovered directory that has not started yet. */
+export async function recordRecovery(recording) {
+  await saveSnapshot(recording, 'source');
+  const output = recording.etcdutl(
+    'recover',
+    recording.path('source.db'),
+    `--data-dir=${recording.path('m1')}`,
+    '--name=m1',
+    '--initial-advertise-peer-urls=unix://127.0.0.1:1',
+  );
+  return { revision: Number(/^wrote .* revision (\d+)$/m.exec(output)[1]) };
+}
+
 /** Two of three members are restored from same.db and have served. other.db has the same revision. */
 async function recordRestore(recording) {
   for (const name of ['same', 'other']) await saveSnapshot(recording, name);

@@ -119,3 +119,18 @@ for (const release of readdirSync(RELEASES).filter((name) => !EARLIER_RELEASES.i
     assert.match(revoked, new RegExp(`^Revoked the client certificate 0*${serialNumber} `, 'im'));
   });
 }
+
+for (const release of readdirSync(RELEASES).filter(
+  (name) => name.localeCompare('0.7.0', 'en', { numeric: true }) >= 0,
+)) {
+  test(`a directory recovered by ${release} starts at its revision`, async (t) => {
+    const { revision } = JSON.parse(
+      readFileSync(join(RELEASES, release, 'recovered.json'), 'utf8'),
+    );
+    const folder = temporaryFolder(t, 'release');
+    unpack(join(RELEASES, release, 'recovered.json.gz'), folder);
+    const member = await startServer(t, socketMembers(folder)[0]);
+    const { header, kvs } = JSON.parse(etcdctl(member, 'get', 'snapshot', '-w=json'));
+    assert.deepEqual([header.revision, atob(kvs[0].value)], [revision, 'source']);
+  });
+}

@@ -26,7 +26,7 @@ const changed = (text, fields) =>
  */
 function start(members, settings = {}) {
   const { replaces = false, timeoutMs = 2000, fails = {}, startedAs, isFinal, ...rest } = settings;
-  const { peers = { 2: UP, 3: UP }, ...options } = rest;
+  const { peers = { 2: UP, 3: UP }, database, reportedLimit, isCommand, ...options } = rest;
   const world = new ScriptedPeers(peers, options);
   const cluster = {
     members: typeof members === 'string' ? membersOf(members) : members,
@@ -60,13 +60,15 @@ function start(members, settings = {}) {
           cluster.members.filter((one) => one.id !== id),
         ),
       ),
+    databaseSize: database && ((call) => serve('size', call, () => database)),
+    learnerLimit: (_, call) => serve('limit', call, () => reportedLimit),
     close: () => cluster.closes++,
   };
   // Only a repair keeps its calls in the ports. --join has them from the client API.
-  const ports = { ...world.ports, startedAs, membershipCalls };
+  const ports = { ...world.ports, startedAs, membershipCalls, isCommand };
   world.time.advance(START_MS);
   const pending = selfJoin(ports, { endpoints: ['e'], replaces, timeoutMs }, world.done);
-  if (!settings.isRepair) ports.membershipCalls = undefined;
+  if (!settings.isRepair && !isCommand) ports.membershipCalls = undefined;
   return { world, cluster, pending };
 }
 
@@ -167,6 +169,47 @@ test('learner limits and versions are checked before any change', () => {
     ['newer cluster, already added', '1u 2 3', { peers: newer }, /^refuse: .*its version is 3.8.0/],
     ['only a learner responds', '3l 4', { learnersMax: 2 }, /^refuse: .*cannot connect/],
     ['only its own URL responds', '1u 4', { peers: { 1: UP } }, /^refuse: .*cannot connect/],
+  ]);
+});
+
+test("the cluster's database and learner limit are checked before any change", () => {
+  const database = { sizeBytes: 100, quotaBytes: 200, hasSpaceAlarm: false };
+  const small = { database, quotaBackendBytes: 100 };
+  const limit = { ...REPLACE, learnersMax: 3 };
+  assertJoins([
+    ['small quota', '1 2 3', { ...small, ...REPLACE }, /^refuse: its database has/],
+    ['small quota, already added', '1ul 2 3', small, /^refuse: its database has/],
+    ['no quota', '2 3', { database, quotaBackendBytes: -1 }, 'add, start 9'],
+    ['unknown size', '2 3', { database, fails: { size: 'down' } }, /^refuse: .*database: down/],
+    [
+      'lower limit',
+      '1 2 3 4l',
+      { ...limit, reportedLimit: 1 },
+      /^refuse: .*=1 is reached.*members$/,
+    ],
+    ['lower limit with a place', '2 3 4l', { ...limit, reportedLimit: 2 }, 'add, start 9'],
+    ['higher limit', '2 3 4l', { reportedLimit: 2 }, /^refuse: .*=1 is reached/],
+    ['the first learner asks nobody', '2 3', { fails: { limit: 'down' } }, 'add, start 9'],
+  ]);
+  for (const [quotaBackendBytes, warnings] of [
+    [199, 1],
+    [200, 0],
+  ]) {
+    const { world } = start('1 2 3', { database, quotaBackendBytes, ...REPLACE });
+    world.result();
+    assert.equal(world.lines.filter((line) => /lower quota/.test(line)).length, warnings);
+  }
+});
+
+test('member join matches a given name, and leaves the peer checks to the first start', () => {
+  const command = { ...REPLACE, isCommand: true };
+  const denied = { add: Errors.permissionDenied.message };
+  assertJoins([
+    ['by name', changed('4 2 3', { name: 'n1' }), command, 'remove 4, add, start 9'],
+    ['no name', '4u 2 3', { ...command, name: '' }, 'add, start 9'],
+    ['no peer responds', '2 3', { ...command, peers: {} }, 'add, start 9'],
+    ['at the limit', '2 3 4l', command, /^refuse: .*pass it to this command$/],
+    ['not root', '2 3', { ...command, fails: denied }, /^refuse: .*denied; it needs a user/],
   ]);
 });
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { story } from './stage.js';
+import { rejoin } from './recoveries.js';
 
 const FORCE = '--force-new-cluster';
 
@@ -95,7 +96,7 @@ story('a second member is not forced beside the first', async (stage) => {
   const { error } = await b.refuses(/would split the cluster, which continues .* on a$/);
   assert.deepEqual(files(), before);
   assert.match(error, /remove the flag and run "etcdctl member join"/);
-  await stage.join(b, a);
+  await rejoin(b, a);
   await assertWhole([a, b]);
 });
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { story } from './stage.js';
+import { rejoin } from './recoveries.js';
 
 const MISMATCH = /peer URLs that the cluster has stored for this member differ/;
 
@@ -105,7 +106,7 @@ for (let nth = 1; nth <= 9; nth++)
     await c.stop();
     if (!/during its repair/.test(c.log)) return;
     assert.match((await c.refuses(/removed from the cluster/)).error, /etcdctl member join/);
-    await stage.join(c, a);
+    await rejoin(c, a, `--peer-urls=${c.peerUrl}`);
   });
 
 story(

@@ -1,5 +1,8 @@
 // `member join`: the requests to the cluster. etcdutl/member-join.ts works on the directory.
 
+import { existsSync } from 'node:fs';
+import { CERTS_DIR_FILES } from '../../../../base/certs-dir.js';
+import { certsDirPath } from '../../../../host/node/tls/certs-dir-file.js';
 import type { Client } from '../../../../client/client.js';
 import { databaseSizeOf, learnerLimitOf } from '../../../../cluster/capacity.js';
 import type { RunningCluster } from '../../../../cluster/joining.js';
@@ -16,6 +19,8 @@ export async function join(call: Invocation): Promise<void> {
   const { flags } = call;
   if (flags.text('data-dir') === '') throw badArguments('--data-dir must not be empty');
   requireFormat(flags, ['simple']);
+  await call.prepare(undefined);
+  acceptMemberCertificates(call);
   const client = await call.connect(undefined);
   const timeoutMs = flags.isGiven('command-timeout') ? call.limit.timeoutMs : RETRIES_MS;
   const cluster = await list(client, true, timeoutMs).catch((error) => {
@@ -33,6 +38,16 @@ export async function join(call: Invocation): Promise<void> {
     timeoutMs,
   });
   if (failure !== undefined) throw new Failure(failure.exitCode, failure.message);
+}
+
+/** With the member's own --certs-dir and --user, root's key need not be on its machine. */
+function acceptMemberCertificates({ flags }: Invocation): void {
+  if (flags.text('certs-dir') === '' || flags.isGiven('cert')) return;
+  const { client, server } = CERTS_DIR_FILES;
+  const pathOf = (name: string): string => certsDirPath(flags.text('certs-dir'), name);
+  if (existsSync(pathOf(client.cert)) || !existsSync(pathOf(server.cert))) return;
+  flags.set('cert', pathOf(server.cert));
+  flags.set('key', pathOf(server.key));
 }
 
 async function list(
