@@ -49,6 +49,11 @@ export const RECOVER: CommandRow<Call> = {
       "Peer URLs of the new member; with --in-place, the default is the old one's",
     ),
     ...POINT_FLAGS,
+    flag(
+      'continue-backup',
+      'bool',
+      'Let the cluster upload to the source archive although its peer URL is new; not for a clone',
+    ),
     ALLOW_AUTH_OFF,
   ],
   load: async () => (await import('./recover.js')).recover,

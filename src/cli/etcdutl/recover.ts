@@ -59,6 +59,8 @@ export async function recover(call: Call): Promise<void> {
     throw badArguments('only one source can be a backup archive');
   if (Object.keys(goalOf(call)).length > 0 && !operands.every(isArchiveUrl))
     throw badArguments('--revision and --time need a backup URL as the only source');
+  if (flags.boolean('continue-backup') && !operands.some(isArchiveUrl))
+    throw badArguments('--continue-backup needs the backup URL as a source');
   const target = flags.boolean('in-place') ? inPlaceTargetOf(call) : undefined;
   const writes = [...TARGET_FLAGS, 'wal-dir'].some((name) => flags.isGiven(name));
   if (target === undefined && writes && TARGET_FLAGS.some((name) => flags.text(name) === ''))
@@ -222,7 +224,8 @@ class Recovery {
       const { predecessors = [] } = await this.build(plans, join(memberDir, 'snap', 'db'));
       listed.push(...predecessors);
       const ownClusterId = isSuccessorOf(replaced) ? old?.log.clusterId : undefined;
-      backup = this.linkArchive(memberDir, isSuccessorOf(listed), ownClusterId);
+      const isListed = isSuccessorOf(listed) || this.call.flags.boolean('continue-backup');
+      backup = this.linkArchive(memberDir, isListed, ownClusterId);
       this.progress.report('writing the new cluster');
     });
     const isClone = !isSuccessorOf([...listed, ...replaced]);

@@ -157,7 +157,7 @@ async function checkRecovery(sh: Shell): Promise<void> {
     kubectl wait pod/db-1 --for=condition=Ready=false --timeout=2m`);
   console.log(await sh(RECOVER));
   await assertThreeVoters(sh, 'db', 'survived');
-  await sh('kubectl exec db-1 -- ls /var/lib/etcd/before-recovery-incident-1/member/snap/db');
+  await sh(`kubectl exec db-1 -- sh -c 'etcdutl recover /var/lib/etcd/data/member/replaced-*'`);
 
   await sh(`${UPGRADE} --set replicas.count=1 && ${ROLLOUT}-replica`);
   await sh(RECOVER.split('kubectl exec')[0].replace('incident-1', 'incident-2'));

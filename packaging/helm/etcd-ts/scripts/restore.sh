@@ -32,24 +32,12 @@ node -e '
     }, () => {});
   }' "$JOIN_ENDPOINTS" "$METRICS_PORT" "$confirmation"
 
-# See docs/reference/RECOVER.md#the-revision.
 if [ "$BUMP_FROM_CLOCK" = true ]; then
-  revision=${RESTORE_REVISION-}
-  if [ -z "$revision" ]; then
-    echo "restoring to a temporary directory first, to find the revision"
-    scratch=/var/lib/etcd/restore.tmp
-    rm -rf "$scratch"
-    summary=$(etcdutl backup restore "$@" --data-dir="$scratch")
-    rm -r "$scratch"
-    revision=${summary#restored revision }
-    revision=${revision%% *}
-  fi
-  now=$(date +%s)
-  bump=$((now * 25000 - revision))
-  [ "$bump" -gt 0 ] || bump=$((now * 1000))
-  set -- "$@" --bump-revision="$bump" --mark-compacted
+  output=$(etcdutl recover --continue-backup "$@")
+  # The chart carries out the numbered steps.
+  printf '%s\n' "$output" | sed '/^1\. /,/^$/d'
+else
+  # The new token gives the cluster a new ID, so that members of the old one cannot connect.
+  etcdutl backup restore --initial-cluster-token="restored-$(date +%s)" "$@"
 fi
-
-# The new token gives the cluster a new ID, so that members of the old one cannot connect.
-etcdutl backup restore --initial-cluster-token="restored-$(date +%s)" "$@"
 rm "$confirmation"

@@ -69,9 +69,6 @@ spec:
   {{- else if $restore.enabled }}
   {{- $variables := dict "RESTORE_POINT" (include "etcd-ts.restorePoint" $) }}
   {{- $_ := set $variables "BUMP_FROM_CLOCK" (has $restore.bumpRevision (list nil "")) }}
-  {{- with $restore.revision }}
-    {{- $_ := set $variables "RESTORE_REVISION" (include "etcd-ts.text" .) }}
-  {{- end }}
   initContainers:
     - name: restore
       {{- include "etcd-ts.container" (set (omit $member) "variables" $variables) | nindent 6 }}
@@ -84,7 +81,9 @@ spec:
         - {{ $restore.url | default $backup.url | quote }}
         - --data-dir=/var/lib/etcd/data
         - --name=$(POD_NAME)
+        {{- if not $variables.BUMP_FROM_CLOCK }}
         - --initial-cluster=$(POD_NAME)={{ include "etcd-ts.peerUrl" (list $ $host) }}
+        {{- end }}
         - --initial-advertise-peer-urls={{ include "etcd-ts.peerUrl" (list $ $host) }}
         {{- range $name, $value := pick $restore "revision" "time" "timeline" }}
         {{- if $value }}

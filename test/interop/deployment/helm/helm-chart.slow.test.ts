@@ -351,8 +351,8 @@ test('the notes and the prompt name the archive and the point to restore', { ski
 
 test('a restore takes its revision from the clock, or adds the amount', { skip }, async (t) => {
   for (const [value, revision] of [
-    ['restore.revision=', 45e12],
-    ['--set-json=restore.revision=3', 45e12],
+    ['restore.revision=', 'clock'],
+    ['--set-json=restore.revision=3', 'clock'],
     ['--set-json=restore.bumpRevision=1000000000', 1_000_000_005],
     ['restore.bumpRevision=0', 5],
   ] as const) {
@@ -366,18 +366,27 @@ test('a restore takes its revision from the clock, or adds the amount', { skip }
         .replace('s3://b', ARCHIVE),
     );
     writeFileSync(join(volume, 'confirm-restore'), '');
-    // The clock stands still, and the script looks for no other voters.
-    const prelude = 'date() { echo 1800000000; }\nnode() { :; }\n';
+    // The script looks for no other voters.
+    const prelude = 'node() { :; }\n';
     const variables = {
       ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
       ...{ POD_NAME: 'db-0', REPLACE_VOTERS: '', JOIN_ENDPOINTS: '' },
       PATH: `${join(ROOT, 'bin')}:${process.env.PATH}`,
     };
-    execFileSync(shell, [flags, prelude + script, ...rest], { env: variables, stdio: 'pipe' });
+    const startMs = Date.now();
+    const log = execFileSync(shell, [flags, prelude + script, ...rest], {
+      env: variables,
+      stdio: 'pipe',
+    });
     assert.deepEqual(readdirSync(volume), ['data']);
     const status = ['snapshot', 'status', join(volume, 'data/member/snap/db'), '-w=json'];
     const output = execFileSync('etcdutl', status, { env: variables, encoding: 'utf8' });
-    assert.equal(JSON.parse(output).revision, revision, value);
+    const restored = JSON.parse(output).revision;
+    if (revision === 'clock') {
+      assert.ok(restored / 25 > startMs - 1000 && restored / 25 <= Date.now(), output);
+      // The archive lists no member with this peer URL.
+      assert.match(`${log}`, /revision \d+\n\nThe backup continues/);
+    } else assert.equal(restored, revision, value);
   }
 });
 
@@ -400,7 +409,11 @@ test('an empty pod does not start a recovery from the backup by default', (t) =>
   assert.equal(refusal.status, 1);
   assert.ok(refusal.stderr.includes(`"recovery start ${ARCHIVE}"`), refusal.stderr);
   assert.deepEqual(readdirSync(volume), ['recovery.cjs']);
-  execFileSync(process.execPath, [path, 'start', ARCHIVE], { env, stdio: 'pipe' });
+  const misuse = spawnSync(process.execPath, [path, 'start', path, '--continue-backup'], { env });
+  assert.match(`${misuse.stderr}`, /--continue-backup needs the backup URL/);
+  const output = execFileSync(process.execPath, [path, 'start', ARCHIVE, '--revision=3'], { env });
+  assert.match(`${output}`, /recovers revision 3 .*a new --backup-url/s);
+  assert.doesNotMatch(`${output}`, /member join/);
   assert.deepEqual(readdirSync(join(volume, 'data')), ['member']);
 });
 

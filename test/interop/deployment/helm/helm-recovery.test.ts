@@ -15,6 +15,7 @@ import { KUBECTL, runCommands } from './page-commands.js';
 import { createSecretsAndClaim, step } from './release-steps.js';
 
 const VOTERS = ['db-0', 'db-1', 'db-2'];
+const OLD_DATA = 'data/member/replaced-*';
 const VALUES = [
   'image.repository=etcd-ts,voters.minReadySeconds=2,extraArgs={--bcrypt-cost=4}',
   'tls.serverSecret=server,tls.peerSecret=peer,auth.rootSecret=account',
@@ -51,28 +52,39 @@ test('recovery in the chart', { skip }, async (t) => {
     await untilAllWait(db, 'a');
     await assert.rejects(recovery('db-2', 'join'), /no voter is ready/);
     await assert.rejects(recovery('db-0', 'start'), /db-0 has no data.*start file:...backup/);
-    await assert.rejects(recovery('db-2', 'start', '/tmp/missing.db'), /missing.db.*unchanged/s);
+    await assert.rejects(
+      recovery('db-2', 'start', '/tmp/missing.db'),
+      /missing.db.*keeps waiting/s,
+    );
     assert.equal(await db.exec('db-2', 'ls', '/var/lib/etcd'), 'data');
   });
 
   await step(t, 'starts in one pod only, and keeps the old data', async () => {
     const files = (pod: string, folder: string) =>
-      db.exec(pod, 'find', `/var/lib/etcd/${folder}`, '-type', 'f', '-printf', '%P %s %T@\n');
+      db.exec(
+        pod,
+        'sh',
+        '-ec',
+        `cd /var/lib/etcd/${folder}/member; find snap/db wal/*.wal -printf '%p %s %T@,'`,
+      );
     const before = { 'db-1': await files('db-1', 'data'), 'db-2': await files('db-2', 'data') };
     assert.match(await recovery('db-2', 'inspect'), /etcd\/data.*backup/s);
-    assert.match(await recovery('db-2', 'start'), /revision \d+\n\nThe backup continues/);
+    assert.match(await recovery('db-2', 'start'), /replaced-\w+\n\nThe backup continues/);
     await assert.rejects(recovery('db-1', 'start'), /db-[02]\S+ is not waiting/);
     await eventually(() => assert.ok(db.pod('db-0').isReady, db.pod('db-0').log));
     assert.equal(await files('db-1', 'data'), before['db-1']);
+    // An interrupted join leaves such a learner.
+    const learner = ['db-1', '--learner', `--peer-urls=https://db-1.${db.domain}:2380`];
+    await eventually(() => db.exec('db-2', 'etcdctl', 'member', 'add', ...learner));
     await eventually(() => recovery('db-1', 'join'));
     await assertEverywhere(db, 'first');
-    for (const pod in before) assert.equal(await files(pod, 'before-recovery-a'), before[pod]);
+    for (const pod in before) assert.equal(await files(pod, OLD_DATA), before[pod]);
     await putAndBackUp(db, 'second');
   });
 
   await step(t, 'restarts and a lost volume do not repeat it', async () => {
     const { cluster_id } = await putAndBackUp(db, 'third');
-    await db.exec('db-2', 'rm', '-r', '/var/lib/etcd/before-recovery-a');
+    await db.exec('db-2', 'sh', '-c', `rm -r /var/lib/etcd/${OLD_DATA}`);
     await Promise.all(VOTERS.map((pod) => db.deletePod(pod)));
     await assertEverywhere(db, 'third');
     await sync(db, 'recovery.id=a,voters.initial=0,voters.replace={2}');
@@ -85,8 +97,11 @@ test('recovery in the chart', { skip }, async (t) => {
     await Promise.all(VOTERS.map((pod) => db.loseVolume(pod)));
     await untilAllWait(db, 'a');
     for (const pod of VOTERS) assert.equal(await db.exec(pod, 'ls', '/var/lib/etcd'), '');
-    // The archive's base snapshot predates the joins, so recover takes another pod for a clone.
-    assert.match(await recovery('db-2', 'start', 'file:///backup'), /The backup continues/);
+    // The archive's base snapshot predates the joins, so it does not list this pod.
+    assert.match(
+      await recovery('db-1', 'start', 'file:///backup', '--continue-backup'),
+      /The backup continues/,
+    );
     await assertEverywhere(db, 'fourth');
     await putAndBackUp(db, 'fifth');
   });
