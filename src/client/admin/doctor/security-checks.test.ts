@@ -35,11 +35,11 @@ test('a port that admits any client is named, and the advice excepts Kubernetes'
   );
 });
 
-test('with authentication, a peer port without certificates is reported, also a local one', () => {
+test('with authentication, a peer port without certificates is a warning unless it is local', () => {
   for (const [tls, isExposed, isAuthEnabled, expected] of [
-    ['none', true, true, /^info The peer port of m .* although authentication is enabled\.$/],
-    ['ignored', true, true, /^info The peer port.*,info The peer TLS flags/],
-    ['server', true, true, /^info The peer port of m requires no certificate/],
+    ['none', true, true, /^warning The peer port of m .* although authentication is enabled\.$/],
+    ['ignored', true, true, /^warning The peer port.*,info The peer TLS flags/],
+    ['server', true, true, /^warning The peer port of m requires no certificate/],
     ['none', false, true, /^info .*any local process .* although authentication is enabled\.$/],
     ['mutual', true, true, /^ok/],
     ['unknown', true, true, /^info Not checked/],

@@ -1,5 +1,5 @@
 // The security findings of `doctor`. A cluster may be open on purpose, so they are only advice,
-// unless the operator asks for a strict check.
+// unless the operator asks for a strict check, or the peer port bypasses the enabled authentication.
 
 import type { MemberFacts, Observation } from './facts.js';
 import { namesOf, orPassed } from './wording.js';
@@ -91,7 +91,7 @@ export function security(facts: SecurityFacts, isStrict: boolean): Observation[]
     if (names === '') return [];
     const finding: Observation = { severity, message: message(names), ...(fix && { fix }) };
     if (!bypassesAuth || !facts.isAuthEnabled) return [finding];
-    return [{ ...finding, message: `${finding.message} ${DESPITE_AUTH}` }];
+    return [{ ...finding, severity: 'warning', message: `${finding.message} ${DESPITE_AUTH}` }];
   });
   const local = namesWhere(admitsOnlyLocalPeers);
   if (local !== '' && facts.isAuthEnabled) {
