@@ -224,14 +224,15 @@ async function testMove(t: TestContext, cluster: KubernetesCluster): Promise<voi
   await source.auth.enable();
 
   const output = await runCommands(db, quick(commandsOf('BITNAMI.md', 'Move the data')));
-  assert.match(output, /position: [^\n]*revision 4\n.*"Revision" : 4\n("Count" : 2\s*){2}/s);
+  assert.match(output, /("Revision" : 4\n"Count" : 2\n){2}/);
   await db.untilRolledOut();
+  assert.ok(db.pods().every(({ manifest }) => manifest.spec.initContainers === undefined));
   const endpoints = db.pods().map(({ sandbox }) => `${sandbox.address}:2379`);
   const account = { user: 'app', password: 'known' };
   const app = new Client({ endpoints, account, timeoutMs: 60_000 });
   t.after(() => app.close());
   assert.deepEqual(await app.kv.get('/app/key'), before);
-  await assert.rejects(app.kv.get('/app/key', { revision: 2 }), { reason: 'compacted' });
+  assert.equal((await app.kv.get('/app/key', { revision: 2 })).text, 'first');
   await assert.rejects(app.kv.get('/other'), /permission denied/);
   assert.equal((await app.members.list()).length, 3);
 
