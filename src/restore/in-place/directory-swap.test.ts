@@ -84,6 +84,15 @@ test('an abandoned swap leaves what it found, and an empty directory is guarded 
   }
 });
 
+test('abandoning removes no directory that was there, and none that has got a file', () => {
+  const { staged, tree, disk, world } = machine(false);
+  disk.makeDirectory(PATHS.walDir);
+  const swap = staged();
+  world.write('/v/data/other', 'text');
+  swap.abandon();
+  assert.deepEqual(tree(), ['/v', '/v/data', '/v/data/other', '/v/wal']);
+});
+
 test('a second attempt drops the staged files of the first, and keeps its guard', () => {
   const { staged, swapOf, read, refusal } = machine(false);
   const swap = swapOf();
