@@ -1,3 +1,5 @@
+// The limits that a new member must fit.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { databaseSizeOf, learnerLimitOf, quotaError } from './capacity.js';

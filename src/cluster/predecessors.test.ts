@@ -1,3 +1,5 @@
+// Which old members a recovered member succeeds.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { utf8 } from '../base/bytes.js';

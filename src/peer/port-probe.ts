@@ -7,6 +7,7 @@ import { HttpClient } from '../rpc/http/http-client.js';
 import { askThrough, tryingTls } from './ask.js';
 import { placeOf } from './peer-url.js';
 import type { AskPeer, PeerAnswer } from './ports.js';
+import { parseIpAddress } from '../wire/ip-address.js';
 
 const RUNNING: PeerAnswer = { status: 200, header: () => undefined, body: EMPTY_BYTES };
 
@@ -17,8 +18,10 @@ export function probePeers(host: Host): AskPeer {
   const ask: AskPeer = (question, done) => {
     const place = placeOf(question.url);
     if (place?.serverName === undefined) return askPlain(question, done);
+    // TLS does not allow an IP address as the server name.
+    const name = parseIpAddress(place.serverName) ? '' : place.serverName;
     let isCanceled = false;
-    const tls = { serverName: place.serverName, alpn: [], skipVerification: true };
+    const tls = { serverName: name, alpn: [], skipVerification: true };
     host.network.connect(
       place.address,
       { tls, timeoutMs: question.timeoutMs },

@@ -1,3 +1,5 @@
+// The flags and variables that count beside a configuration file.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dataOptionsBeside } from './data-options.js';
@@ -30,4 +32,11 @@ test('only the options that decide about data count beside a file', () => {
 test('an invalid or contradicted value is an error that names its source', () => {
   assert.match(beside({}, {}, { ETCD_AUTO_REPAIR: 'maybe' }), /"maybe" for ETCD_AUTO_REPAIR/);
   assert.match(beside({ join: 'a:1' }, { join: 'b:1' }), /^--join differs from join in a.yml/);
+});
+
+test('two spellings of one value agree', () => {
+  const flags = { 'auto-repair': '1', 'join-timeout': '60s' };
+  assert.deepEqual(beside({ 'auto-repair': 'true', 'join-timeout': '1m' }, flags), flags);
+  assert.match(beside({ 'auto-repair': 'false' }, flags), /^--auto-repair differs/);
+  assert.match(beside({ 'join-timeout': '2m' }, flags), /^--join-timeout differs/);
 });

@@ -5,6 +5,7 @@ import { valueComplaint } from '../../config/option-values.js';
 import { OPTIONS } from '../../config/options.js';
 import { quote } from '../command/go-text.js';
 import { type Variables, variableOf } from './environment.js';
+import { OptionReader } from '../../config/option-reader.js';
 
 type Values = ReadonlyMap<string, string>;
 
@@ -36,9 +37,15 @@ export function dataOptionsBeside(
     const source = flags.has(name) ? `--${name}` : variableOf(name);
     const error = valueComplaint(row, value);
     if (error !== undefined) return `invalid value ${quote(value)} for ${source}: ${error}`;
-    if ((file.values.get(name) ?? value) !== value)
+    if (meaningOf(row, file.values.get(name) ?? value) !== meaningOf(row, value))
       return `${source} differs from ${name} in ${file.path}; remove one of them`;
     values.set(name, value);
   }
   return values;
+}
+
+function meaningOf({ name, type }: (typeof OPTIONS)[number], value: string): unknown {
+  const read = new OptionReader(new Map([[name, value]]));
+  if (type === 'bool') return read.boolean(name);
+  return type === 'duration' ? read.durationMs(name) : value;
 }

@@ -16,6 +16,7 @@ import { listContents, QUARANTINE } from '../../storage/volume-entries.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { Call } from './call.js';
 import { newMemberHost, openForReading } from './database-file.js';
+import { withoutTrailingSeparators } from '../../host/node/node-paths.js';
 
 /** Segments, and what etcd leaves beside them. */
 const WAL_ENTRY = /\.(wal|tmp|broken|touch)$/;
@@ -33,7 +34,7 @@ export class InPlaceTarget {
   constructor(call: Call, place: { readonly dataDir: string; readonly walDir: string }) {
     this.call = call;
     this.host = newMemberHost(place.dataDir, place.walDir);
-    this.paths = dataDirPaths(place);
+    this.paths = dataDirPaths({ ...place, dataDir: withoutTrailingSeparators(place.dataDir) });
     this.swap = new DirectorySwap(this.host, this.paths);
     this.isWalDirGiven = place.walDir !== '';
   }

@@ -15,7 +15,7 @@ import { MEMBER_DEFAULTS, type MemberOptions } from '../../config/member-options
 import { probePeers } from '../../peer/port-probe.js';
 import type { MembershipCall, MembershipCalls } from '../../server/boot/membership-calls.js';
 import { joinOptionsOf, selfJoin } from '../../server/boot/self-join.js';
-import type { SwapRecord } from '../../server/examination/swap-record.js';
+import { type SwapRecord, writeSwap } from '../../server/examination/swap-record.js';
 import { holdsWal } from '../../storage/datadir.js';
 import { createWal } from '../../storage/wal/wal.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
@@ -70,9 +70,10 @@ function peerUrlsOf(
   const namesake = members.find((member) => name !== '' && member.name === name);
   const stored = namesake ?? target.member(target.survey(() => undefined));
   const { dataDir } = target.paths;
+  const unlisted = name === '' ? '' : `, and the cluster has no member ${JSON.stringify(name)}`;
   if (stored === undefined)
     throw badArguments(
-      `${dataDir} does not show which member it is; check --data-dir, or add --peer-urls`,
+      `${dataDir} does not show which member it is${unlisted}; check --data-dir, or add --peer-urls`,
     );
   if (name !== '' && stored.name !== '' && stored.name !== name)
     throw badArguments(
@@ -82,17 +83,22 @@ function peerUrlsOf(
   return (members.find(({ id }) => id === stored.id) ?? stored).peerUrls;
 }
 
-/** The result of an earlier run, on which the member has not started yet. */
+/** The result of an earlier run, on which the member has not started yet. It gets the cluster's current state. */
 function preparedRecord(
   { swap, host, paths, database }: InPlaceTarget,
-  { members }: RunningCluster,
+  { members, database: size }: JoinedCluster,
   peerUrls: readonly string[],
 ): SwapRecord | undefined {
   const record = swap.record();
   const listed = members.find(({ id }) => hex(id) === record?.join?.memberId);
   const isUnused = database === undefined && holdsWal(host.disk, paths.walDir);
   const isSame = listed?.peerUrls.join() === peerUrls.join() && record?.walDir === paths.walDir;
-  return isUnused && isSame ? record : undefined;
+  if (!isUnused || !isSame || record.join === undefined) return undefined;
+  writeSwap(host.disk, paths, {
+    ...record,
+    join: { ...record.join, members: membersJson(members), database: size },
+  });
+  return record;
 }
 
 async function prepare(

@@ -145,7 +145,7 @@ class Recovery {
       );
       const kept = target.keptLines(record);
       if (kept.length > 0 && !this.reader.includesTarget())
-        kept.push('It was not a source, so it may have writes that the new cluster lacks.');
+        kept.push('That data was not a source, so it may have writes that the new cluster lacks.');
       this.print(startLines(cluster, { ...paths, kept }));
     } catch (error) {
       const isFull = error instanceof Failure && /no space left/.test(error.message);

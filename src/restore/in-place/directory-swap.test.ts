@@ -69,7 +69,7 @@ test('each swap keeps the old files under a name of its own', () => {
     assert.equal(refusal(), undefined);
     assert.doesNotMatch(tree().join(), /staged|unfinished/);
   }
-  assert.match(refusal(OTHER_WAL), /wrote the WAL to \/v\/wal, but \/v\/other has none/);
+  assert.match(refusal(OTHER_WAL), /wrote the WAL to \/v\/wal, but it is not in \/v\/other/);
 });
 
 test('an abandoned swap leaves what it found, and an empty directory is guarded meanwhile', () => {

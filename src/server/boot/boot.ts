@@ -57,7 +57,7 @@ import {
 } from '../state/open-database.js';
 import { repairMembership } from '../v2-store/membership-repair.js';
 import { V2Store } from '../v2-store/v2-store.js';
-import type { PreparedJoin } from '../examination/swap-record.js';
+import type { SwapRecord } from '../examination/swap-record.js';
 import { continuingJoin } from './prepared-join.js';
 import { guardFirstStart } from './successor-guard.js';
 
@@ -126,7 +126,7 @@ class Boot {
   private examination: Examination | undefined;
   private created: Opened | undefined;
   private v2Store: V2Store | undefined;
-  private join: PreparedJoin | undefined;
+  private swap: SwapRecord | undefined;
   private readonly tokens: Tokens | string;
 
   constructor(options: BootOptions, done: BootDone) {
@@ -187,7 +187,7 @@ class Boot {
   private act(examination: Examination): void {
     const { replay, opened, restartable } = examination;
     this.examination = examination;
-    this.join = examination.join;
+    this.swap = examination.swap;
     this.opening = undefined;
     const start = this.decide(examination);
     if (start === undefined) return;
@@ -262,7 +262,7 @@ class Boot {
   private identify(then: (founding: Founding) => void, startedAs?: MemberId): void {
     this.options.log.info('bootstrapping cluster');
     const ports = { ...this.options, ...(startedAs !== undefined && { startedAs }) };
-    const { join } = this;
+    const join = this.swap?.join;
     const isPrepared = startedAs !== undefined && hex(startedAs) === join?.memberId;
     this.opening = bootstrap(isPrepared ? continuingJoin(ports, join) : ports, (result, remedy) => {
       this.opening = undefined;
@@ -339,7 +339,7 @@ class Boot {
   private unlessSecondCluster(backend: Backend, replay: WalReplay, next: () => void): void {
     this.opening = guardFirstStart(
       this.options,
-      { paths: this.paths, backend, replay },
+      { paths: this.paths, backend, replay, isInPlace: this.swap?.recovery !== undefined },
       (refusal) => {
         if (refusal === undefined) this.guarded(next);
         else this.refuse(refusal, { kind: 'stopped' });
@@ -506,7 +506,7 @@ class Boot {
     const { host, log, member, metrics } = this.options;
     assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
     const { backend, wal } = parts;
-    const isJoining = this.join !== undefined;
+    const isJoining = this.swap?.join !== undefined;
     this.created = undefined;
     recordForceFlag(host.disk, log, paths, member.forceNewCluster);
     this.opening = { cancel: () => backend.keepPlace(() => undefined) };

@@ -23,7 +23,7 @@ const announcing = (position) => ({
 });
 
 /** Member 5 has the address of member 1, and begins at index 100. */
-function start(peers, { old = [1, 2, 3], lastTerm = 1, ...options } = {}) {
+function start(peers, { old = [1, 2, 3], lastTerm = 1, isInPlace = true, ...options } = {}) {
   const world = new ScriptedPeers(peers, options);
   const values = {
     members: memberJson({ ...membersOf('1')[0], id: 5n }),
@@ -34,7 +34,7 @@ function start(peers, { old = [1, 2, 3], lastTerm = 1, ...options } = {}) {
   world.disk.makeDirectory(PATHS.memberDir);
   return {
     world,
-    pending: guardFirstStart(world.ports, { paths: PATHS, replay, backend }, world.done),
+    pending: guardFirstStart(world.ports, { paths: PATHS, replay, backend, isInPlace }, world.done),
   };
 }
 
@@ -57,6 +57,12 @@ test('a quorum or a later recovery is refused, with a verdict', () => {
     assertOutcome(world.read('/data/member/start-refused'), expected, name);
     assert.ok(world.asked.every((request) => request.startsWith('2 ')));
   }
+});
+
+test('only a URL that may come from the directory must match the flags', () => {
+  const moved = { advertisePeerUrls: [urlOf(4)] };
+  assert.match(start({}, moved).world.result(), /--initial-advertise-peer-urls http:..10.0.0.4:/);
+  assert.equal(start({}, { ...moved, isInPlace: false }).world.result(), undefined);
 });
 
 test('it waits until an earlier recovery has given way', () => {

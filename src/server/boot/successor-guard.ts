@@ -19,29 +19,38 @@ import type { Question } from '../consensus/ask-member.js';
 import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 import type { BootstrapPorts } from './join.js';
 import { searchQuorum } from './quorum-search.js';
+import { isAtStoredAddress, peerUrlMismatch } from '../../cluster/own-peer-urls.js';
 
 export interface RecoveredMember {
   readonly paths: DataDirPaths;
   readonly replay: Pick<WalReplay, 'nodeId' | 'lastTerm' | 'lastIndex'>;
   readonly backend: Backend;
+  /** `recover --in-place` has written the directory. */
+  readonly isInPlace: boolean;
 }
 
 /** Returns undefined if there is nothing to check. Otherwise it calls `done` once, later. */
 export function guardFirstStart(
   ports: BootstrapPorts,
-  { paths, replay, backend }: RecoveredMember,
+  { paths, replay, backend, isInPlace }: RecoveredMember,
   done: (refusal: string | undefined) => void,
 ): Question | undefined {
   // Its first election writes an entry of a later term.
   if (replay.lastTerm > 1 || !ports.member.checksRestore) return undefined;
   const ownUrls = storedMembers(backend).flatMap(({ peerUrls }) => peerUrls);
+  // In place, the URL comes from the directory, which may be a copy or have moved to another machine.
+  if (isInPlace && !isAtStoredAddress(ports.member, ownUrls)) {
+    const configured = peerUrlMismatch(ports.member, ownUrls)?.configured.join();
+    const reason = `this member was recovered with another peer URL, ${ownUrls.join()}. If it has moved or is a copy, run etcdutl recover again with --initial-advertise-peer-urls ${configured}. If both URLs reach it, pass --restore-check=false once`;
+    return ports.host.timers.after(0, () => done(reason));
+  }
   const oldUrls = clusterUrlsOf(succeededAt(ownUrls, storedPredecessors(backend)));
   const others = oldUrls
     .filter((url) => !hasAddress(ownUrls, url))
     .map((url) => ({ id: 0n, name: url, peerUrls: [url] }));
   if (others.length === 0) return undefined;
   const refuse = (cause: string): void => {
-    const reason = `this recovered member would start a second cluster: ${cause}. To keep that cluster, ${JOIN_ADVICE}. To continue with the recovered data, stop its members first. If it is unrelated, also pass --restore-check=false once`;
+    const reason = `this recovered member would start a second cluster: ${cause}. To keep that cluster, ${JOIN_ADVICE}. To continue with the recovered data, stop its members first, and keep them stopped until you have joined them. If it is unrelated, also pass --restore-check=false once`;
     done(storeVerdict(ports.host.disk, paths, reason).message);
   };
   const search = { ...replay, clusterId: undefined, others, isInPlace: true, revision: 0 };

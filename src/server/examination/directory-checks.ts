@@ -9,6 +9,7 @@ import {
   type DataDirFacts,
   type DataDirPaths,
   entryPath,
+  holdsWal,
   WAL_GUARD_NAME,
 } from '../../storage/datadir.js';
 import type { LogReach } from '../../storage/log-reach.js';
@@ -36,6 +37,7 @@ export interface Restartable {
 }
 
 const REMOVED_REMEDY = `its data cannot be used again; to add the member again, ${JOIN_ADVICE}`;
+const DEFAULT_WAL = /member[\\/]wal[\\/]?$/;
 const SWAP_COMMANDS = '"etcdutl recover --in-place" or "etcdctl member join"';
 
 /** Checks the directory before any file in it is opened. */
@@ -77,8 +79,14 @@ export function checkSwap(
     return isGuarded ? `${unfinished}, or delete ${guard} to start without it` : undefined;
   }
   if (swap === 'damaged' || swap.phase !== 'done') return unfinished;
-  if (facts.kind === 'member' || disk.stat(entryPath(paths, 'repair'))) return undefined;
-  return `${SWAP_COMMANDS} wrote the WAL to ${swap.walDir}, but ${walDir} has none; check its mount, or run that command again with --wal-dir ${walDir}`;
+  // The command was not given --wal-dir, where an old log may still be.
+  const isBeside =
+    DEFAULT_WAL.test(swap.walDir) &&
+    !DEFAULT_WAL.test(walDir) &&
+    holdsWal(disk, `${paths.memberDir}/wal`);
+  if ((facts.kind === 'member' && !isBeside) || disk.stat(entryPath(paths, 'repair')))
+    return undefined;
+  return `${SWAP_COMMANDS} wrote the WAL to ${swap.walDir}, but it is not in ${walDir}; check its mount, or run that command again with --wal-dir ${walDir}`;
 }
 
 /** Only an unused database may get a new WAL. etcd 3.4 stores no index until the first v3 write. */

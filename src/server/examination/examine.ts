@@ -49,7 +49,7 @@ import { type Finding, type Findings, isDamage } from './findings.js';
 import type { CheckContext } from './older-release.js';
 import { planPath, readPlan } from './replacement-plan.js';
 import { rereadDatabase, rereadLog } from './stored-verdict.js';
-import { type PreparedJoin, readSwap } from './swap-record.js';
+import { type SwapRecord, readSwap } from './swap-record.js';
 import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 /** `checkpoint` may skip the pages that an index checkpoint covers. The others read every page in use. */
@@ -73,8 +73,8 @@ export interface Examination extends Findings {
   readonly opened: Opened | undefined;
   /** Set if nothing stands against a start on `replay`. */
   readonly restartable: Restartable | undefined;
-  /** Set from `etcdctl member join` until the member has served. */
-  readonly join: PreparedJoin | undefined;
+  /** Set from a recovery in place or `etcdctl member join` until the member has served. */
+  readonly swap: SwapRecord | undefined;
   /** Closes the databases, except for one that the caller takes over. */
   close(kept?: Opened): void;
 }
@@ -115,7 +115,7 @@ class Reading implements Examination {
   replay: WalReplay | undefined;
   opened: Opened | undefined;
   restartable: Restartable | undefined;
-  join: PreparedJoin | undefined;
+  swap: SwapRecord | undefined;
   private readonly ports: ExaminePorts;
   private readonly databases: Opened[] = [];
   private depth: Depth;
@@ -137,7 +137,7 @@ class Reading implements Examination {
       const swap = facts.hasMember ? readSwap(host.disk, paths) : undefined;
       const misplaced =
         checkSwap(host.disk, paths, facts, swap) ?? checkPlace(host.disk, paths, facts);
-      this.join = swap === 'damaged' ? undefined : swap?.join;
+      this.swap = swap === 'damaged' ? undefined : swap;
       if (misplaced !== undefined)
         this.end({ kind: 'unusable', file: paths.dataDir, evidence: misplaced });
       else if ((!facts.hasMember || this.readPlan()) && this.readVerdict()) {

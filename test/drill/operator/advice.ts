@@ -59,6 +59,10 @@ const STARTS: readonly Row<Start>[] = [
     /would split the cluster: the other members have a quorum/,
     ({ host }) => [start(host, { edit: without('force-new-cluster') })],
   ],
+  [
+    /recovered with another peer URL/,
+    ({ host }) => [start(host, { once: { 'restore-check=false': true } })],
+  ],
   [/would start a second cluster.*delete (\S+)/, keepRecovery],
   [/would split the cluster|removed from the cluster during its repair/, joinAgain],
   [/--auto-repair cannot proceed.*(member join|move this directory aside)/, afterRefusedRepair],

@@ -147,7 +147,36 @@ story('a forgotten --wal-dir does not let a new member bootstrap', async (stage)
   assert.match((await b.refuses(/wrote the WAL to/)).error, /again with --wal-dir \S+wal$/);
   await rejoin(b, a, '--wal-dir=wal');
   await assertVoters(a, 'ab');
+
+  // Nor does a member take an old log for its own.
+  await b.run('etcdctl snapshot save saved.db');
+  await stage.stop([a, b]);
+  b.machine.remove('data');
+  const source = `saved.db --initial-advertise-peer-urls=${b.peerUrl}`;
+  await b.run(`etcdutl recover --in-place ${source} --data-dir=data`);
+  b.start();
+  await b.refuses(/wrote the WAL to/);
+  await recoverInPlace(b, `${source} --wal-dir=wal`);
 });
+
+story(
+  'a directory on another machine needs its new URL, and a join can be repeated',
+  async (stage) => {
+    const [a, b] = await lostCluster(stage);
+    a.address = 1;
+    const kept = keptIn(await a.run(IN_PLACE));
+    a.start();
+    const { error } = await a.refuses(/recovered with another peer URL/);
+    await recoverInPlace(a, `${kept} ${/again with (\S+ \S+)\. /.exec(error)[1]}`);
+    await b.run(joinLine(a));
+    a.address = 0;
+    await a.run(`etcdctl member update ${await a.idOf(a)} --peer-urls=${a.peerUrl}`);
+    await a.stop();
+    await stage.start([a]);
+    await rejoin(b, a);
+    assert.equal(await b.get('late'), 'on-two');
+  },
+);
 
 story('a voter is not removed if the learner limit would keep its successor out', async (stage) => {
   const [a, b, c, d] = stage.hosts('abcd');

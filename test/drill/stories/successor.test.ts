@@ -114,7 +114,7 @@ story('the members of an earlier recovery stop, although it is no source', async
   await recoverInPlace(a);
   for (const host of [b, c]) await rejoin(host, a);
   await stage.stop([a, b, c]);
-  assert.match(await recoverInPlace(a, 'early.db'), /It was not a source/);
+  assert.match(await recoverInPlace(a, 'early.db'), /That data was not a source/);
   for (const host of [b, c]) host.start();
   await assertStopped([b, c]);
 });

@@ -77,7 +77,7 @@ test('recovery and replacement under systemd', { skip: skipWithoutSystemd() }, a
       sh('sleep 3');
       assert.doesNotMatch(sh(`systemctl is-active ${units} || true`), /^activ/m);
       for (const n of others) whileStopped(n, joinLine(n, survivor));
-      whileStopped(survivor, joinLine(survivor, others[0]));
+      assert.doesNotMatch(whileStopped(survivor, joinLine(survivor, others[0], '2>&1')), /Warning/);
       for (const n of ALL) assert.equal(etcdctl(n, 'get round --print-value-only'), `${round}`);
       assert.equal(etcdctl(1, 'member list').match(/, started, m.*false$/gm).length, 3);
       assert.equal(sh('find /var/lib/m? /var/lib/wal ! -user etcd ! -name lost+found'), '');

@@ -159,6 +159,17 @@ for (const tokens of [SIMPLE, JWT]) {
     assert.equal(users.member.get('a/2'), undefined);
   });
 
+  test(`${tokens.kind}: the waiting lock of a deleted user is denied, and leaves no key`, () => {
+    const users = start({ tokens });
+    users.asRoot('Lease.LeaseGrant', { id: 2n, ttl: 600 });
+    users.asRoot('Lock.Lock', { name: 'a' });
+    const lock = users.open('Lock.Lock', users.login('alice'), { name: 'a', lease: 2n });
+    users.wait(1500);
+    users.asRoot('Auth.UserDelete', { name: 'alice' });
+    assert.equal(users.statusOf(lock), DENIED);
+    assert.equal(users.member.get('a/2'), undefined);
+  });
+
   test(`${tokens.kind}: removals that arrive in a snapshot end only their watchers`, () => {
     const { cluster, leader, follower } = startCluster({
       tokens,
