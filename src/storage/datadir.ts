@@ -175,7 +175,7 @@ export function holdsWal(disk: Disk, walDir: string): boolean {
 /** The subdirectory of an existing WAL directory in which a new log is prepared. */
 export const WAL_STAGING_NAME = 'wal.tmp';
 
-/** An empty file in the WAL directory during a swap. Go etcd takes it for a log, and fails to start. */
+/** A file in the WAL directory during a swap. Go etcd takes it for a log, and fails to start. */
 export const WAL_GUARD_NAME = 'unfinished.wal';
 
 /** Whether a log may be created here. What an interrupted attempt has left does not count. */

@@ -71,9 +71,9 @@ export class InPlaceTarget {
   }
 
   /** The space of a missing directory is known only once it exists. */
-  prepare(databaseBytes: number): void {
+  prepare(peerUrls: readonly string[], databaseBytes: number): void {
     this.requireSpace(databaseBytes);
-    this.swap.prepare();
+    this.swap.prepare(peerUrls);
     this.requireSpace(databaseBytes);
   }
 

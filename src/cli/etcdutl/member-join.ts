@@ -69,6 +69,8 @@ function peerUrlsOf(
   const name = flags.text('name');
   const namesake = members.find((member) => name !== '' && member.name === name);
   const stored = namesake ?? target.member(target.survey(() => undefined));
+  const prepared = target.swap.preparedPeerUrls();
+  if (stored === undefined && prepared !== undefined) return prepared;
   const { dataDir } = target.paths;
   const unlisted = name === '' ? '' : `, and the cluster has no member ${JSON.stringify(name)}`;
   if (stored === undefined)
@@ -124,7 +126,7 @@ async function prepare(
     remove: (id, change) => cluster.calls.remove(id, noting(change)),
   };
   try {
-    target.prepare(database.sizeBytes);
+    target.prepare(peerUrls, database.sizeBytes);
     const founding = await addLearner(call, target, { ...cluster, calls }, peerUrls);
     await stageLog(target, founding);
     const ids = { clusterId: hex(founding.clusterId), memberId: hex(founding.localId) };

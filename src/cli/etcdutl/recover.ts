@@ -136,7 +136,7 @@ class Recovery {
     if (this.reportsEarlierRun(target, old, argumentsCrc)) return;
     const founding = newIdentity(this.host, this.call, target.member(old));
     try {
-      target.prepare(0);
+      target.prepare(founding.members[0].peerUrls, 0);
       const places = { ...swap.staged, walInMember: undefined };
       const cluster = await this.write(await this.plan(), founding, places, old);
       target.requireSpace(0);

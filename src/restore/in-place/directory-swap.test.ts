@@ -41,7 +41,7 @@ function machine(hasData = true) {
       checkSwap(disk, paths, inspectDataDir(disk, paths), readSwap(disk, paths)),
     staged(text = 'new') {
       const swap = swapOf();
-      swap.prepare();
+      swap.prepare(['http://a:1', 'http://b:1']);
       write(swap.staged, text);
       return swap;
     },
@@ -99,7 +99,9 @@ test('a second attempt drops the staged files of the first, and keeps its guard'
   staged();
   swap.abandon();
   assert.equal(read(swap.staged), 'new,new,new');
-  swap.prepare();
+  assert.deepEqual(swap.preparedPeerUrls(), ['http://a:1', 'http://b:1']);
+  swap.prepare(['http://c:1']);
+  assert.deepEqual(swap.preparedPeerUrls(), ['http://c:1']);
   assert.equal(read(swap.staged), ',,');
   swap.abandon();
   assert.match(refusal(), /has not finished/);

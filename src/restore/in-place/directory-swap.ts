@@ -69,19 +69,25 @@ export class DirectorySwap {
   }
 
   /** Leaves the old files as they are. From here on, an empty directory does not bootstrap. */
-  prepare(): void {
+  prepare(peerUrls: readonly string[]): void {
     const { disk, paths } = this;
     this.isStaging = true;
     for (const path of [paths.dataDir, paths.memberDir, paths.snapDir, paths.walDir]) {
       if (disk.stat(path) === undefined) this.created.unshift(path);
       disk.makeDirectory(path);
     }
-    if (!holdsWal(disk, paths.walDir) && disk.stat(this.guardPath) === undefined) {
-      this.created.unshift(this.guardPath);
-      writeMarkerFile(disk, this.guardPath, '');
+    if (!holdsWal(disk, paths.walDir)) {
+      if (disk.stat(this.guardPath) === undefined) this.created.unshift(this.guardPath);
+      writeMarkerFile(disk, this.guardPath, `${peerUrls.join()}\n`);
     }
     for (const path of [paths.memberDir, paths.snapDir, paths.walDir]) probeWritable(disk, path);
     this.removeStaged();
+  }
+
+  /** Those that `prepare` has left in an empty directory. The cluster may no longer list them. */
+  preparedPeerUrls(): string[] | undefined {
+    const text = this.disk.stat(this.guardPath) ? readSmallFile(this.disk, this.guardPath) : '';
+    return /^(\w+:.*)\n/.exec(text)?.[1].split(',');
   }
 
   /** Undoes `prepare`, unless the swap has begun. */

@@ -102,9 +102,7 @@ for (const [state, wal] of [
     c.flags = wal;
     await stage.join(c, a);
     await c.stop();
-    await sweep(c, joinLine(a, isEmpty ? `--peer-urls=${c.peerUrl}` : wal), () =>
-      clear(c, isEmpty),
-    );
+    await sweep(c, joinLine(a, isEmpty ? '--name=c' : wal), () => clear(c, isEmpty));
     assert.deepEqual(
       (await a.members()).map(({ isLearner }) => isLearner),
       [false, false, false],

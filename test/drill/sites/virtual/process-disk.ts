@@ -65,6 +65,7 @@ export class ProcessDisk implements Disk {
   makeDirectory(path: string): void {
     if (this.volume.isFullAt(path) && this.stat(path) === undefined)
       throw new DiskError('ENOSPC', 'mkdir', this.volume.resolve(path));
+    this.volume.syncRemovalOf(path);
     this.at(path, (absolute) => this.disk.makeDirectory(absolute));
   }
 

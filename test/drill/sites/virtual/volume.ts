@@ -59,6 +59,17 @@ export class Volume {
     this.drive.removeTree(this.resolve(path));
   }
 
+  /** The drive makes a new directory durable at once, and a power loss must not apply an earlier removal to it. */
+  syncRemovalOf(path: string): void {
+    const { dir, base } = posix.parse(this.resolve(path));
+    const parent = this.drive.tree.find(dir);
+    if (parent?.kind !== 'directory') return;
+    const removals = [...this.drive.changesOf(parent)].filter(
+      ({ from, to }) => !to && from?.name === base,
+    );
+    this.drive.finishSync(new Set(removals));
+  }
+
   list(directory: string): string[] {
     const files = [...this.walk(directory)].filter(([name, { kind }]) => name && kind === 'file');
     return files.map(([name]) => name).sort();
