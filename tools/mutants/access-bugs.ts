@@ -57,6 +57,31 @@ export const ACCESS_BUGS: readonly Bug[] = [
     says: /^u\d receives events without access/,
   },
   {
+    name: 'a watcher misses a removal in a snapshot',
+    mistake: 'a stream follows only the auth store that it began with',
+    simulation: 'cluster unrest',
+    edits: [
+      {
+        file: 'src/api/grpc/watch.ts',
+        find: 'this.grant = new CallGrant(this.server, call);',
+        replace:
+          'this.grant = new CallGrant(this.server, call);\nthis.firstAuth = this.server.state.auth;',
+      },
+      {
+        file: 'src/api/grpc/watch.ts',
+        find: 'if (watcher.authRevision === REVOKED) return false;',
+        replace:
+          'if (watcher.authRevision === REVOKED) return false;\nif (this.firstAuth !== this.server.state.auth) return true;',
+      },
+      {
+        file: 'src/api/grpc/watch.ts',
+        find: 'checkLogin(): void {',
+        replace: 'checkLogin(): void {\nif (this.firstAuth !== this.server.state.auth) return;',
+      },
+    ],
+    says: /^\w+ receives events without access/,
+  },
+  {
     name: 'a login with a password that was changed meanwhile',
     mistake: 'what was right when it was compared is right when the login is applied',
     simulation: 'keys',
