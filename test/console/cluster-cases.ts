@@ -225,7 +225,7 @@ export const CLUSTER_CASES: Cases = {
     );
     assert.equal(
       await page.read('.incident .steps li:last-child code'),
-      'etcd FLAGS  # on member a',
+      'systemctl start etcd  # on member a',
     );
     assert.deepEqual(await page.readAll('tbody code'), ids.map(hexOf));
     await page.read('.chart canvas');
