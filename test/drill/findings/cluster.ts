@@ -9,7 +9,7 @@ import { clearChecksums } from '../../harness/disks/forget-checksums.js';
 import { SEED } from '../../harness/run-settings.js';
 import { listMembers, observe } from '../checks/traffic.js';
 import { type Action, etcdctl, sleep, start, stop } from '../operator/actions.js';
-import { actionsOf, runDoctor } from '../operator/doctor.js';
+import { actionsOf, isProblem, runDoctor } from '../operator/doctor.js';
 import type { Flags, Host } from '../operator/host.js';
 import { perform } from '../operator/operator.js';
 import { add, join } from '../operator/recipes.js';
@@ -179,7 +179,7 @@ export class Cluster {
   untilHealthy(...flags: string[]): Promise<readonly Finding[]> {
     return this.until(async () => {
       const findings = await this.doctor(...flags);
-      return findings.every(({ severity }) => /ok|info/.test(severity)) && findings;
+      return !findings.some(isProblem) && findings;
     }, 'doctor reports no problem');
   }
 

@@ -48,11 +48,16 @@ export async function runDoctor(world: World, flags: readonly string[] = []): Pr
   const report = process.stdout.startsWith('{') ? JSON.parse(process.stdout) : { findings: [] };
   const findings: Finding[] = report.findings;
   const all = findings.filter(({ severity }) => /warning|critical/.test(severity));
-  // The virtual site has authentication, but no TLS. Rule 5 must still apply if that is the only warning.
-  const problems = all.filter(({ message }) => !/although authentication is enabled/.test(message));
+  const problems = all.filter(isProblem);
+  // Rule 5 must still apply if the peer port is the only warning.
   const exitCode = all.length > 0 && problems.length === 0 ? 0 : (process.exitCode ?? 1);
   for (const { check, message } of problems) world.note(`${check}: ${message}`);
   return { exitCode, findings, problems };
+}
+
+/** The virtual site has authentication but no TLS, so that warning about its peer ports is expected. */
+export function isProblem({ severity, message }: Finding): boolean {
+  return /warning|critical/.test(severity) && !/although authentication is enabled/.test(message);
 }
 
 /** How many voters may fail, according to doctor. */
