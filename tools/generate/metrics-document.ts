@@ -26,6 +26,7 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_server_failover_actions_total: 'Not in Go etcd.',
   etcd_server_failover_last_action_timestamp_seconds: 'Not in Go etcd.',
   etcd_server_wal_lag_entries: 'Not in Go etcd.',
+  etcd_server_max_learners: 'Not in Go etcd.',
   etcd_server_foreign_peer: 'Not in Go etcd.',
   etcd_server_foreign_peer_revision: 'Not in Go etcd.',
   etcd_server_peer_url_mismatch: 'Not in Go etcd.',
