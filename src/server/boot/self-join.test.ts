@@ -181,14 +181,9 @@ test("the cluster's database and learner limit are checked before any change", (
     ['small quota, already added', '1ul 2 3', small, /^refuse: its database has/],
     ['no quota', '2 3', { database, quotaBackendBytes: -1 }, 'add, start 9'],
     ['unknown size', '2 3', { database, fails: { size: 'down' } }, /^refuse: .*database: down/],
-    [
-      'lower limit',
-      '1 2 3 4l',
-      { ...limit, reportedLimit: 1 },
-      /^refuse: .*=1 is reached.*members$/,
-    ],
+    ['lower limit', '1 2 3 4l', { ...limit, reportedLimit: 1 }, /^refuse: it accepts fewer/],
     ['lower limit with a place', '2 3 4l', { ...limit, reportedLimit: 2 }, 'add, start 9'],
-    ['higher limit', '2 3 4l', { reportedLimit: 2 }, /^refuse: .*=1 is reached/],
+    ['higher limit', '2 3 4l', { reportedLimit: 2 }, /^refuse: .*=1 is reached.*members$/],
     ['the first learner asks nobody', '2 3', { fails: { limit: 'down' } }, 'add, start 9'],
   ]);
   for (const [quotaBackendBytes, warnings] of [

@@ -161,9 +161,7 @@ class SelfJoin {
   private add(members: readonly MemberRecord[]): void {
     const { log, member } = this.ports;
     if (membershipText(members) === this.fullMembership) {
-      this.end(
-        `it accepts fewer learners than --max-learners=${member.learnersMax}; ${SAME_LIMIT}`,
-      );
+      this.refuseLimit();
       return;
     }
     const peerUrls = [...member.advertisePeerUrls];
@@ -179,6 +177,11 @@ class SelfJoin {
         this.retry(`cannot add this member: ${error}`);
       },
     );
+  }
+
+  private refuseLimit(): void {
+    const { learnersMax } = this.ports.member;
+    this.end(`it accepts fewer learners than --max-learners=${learnersMax}; ${SAME_LIMIT}`);
   }
 
   private replace(members: readonly MemberRecord[], old: MemberRecord): void {
@@ -231,6 +234,7 @@ class SelfJoin {
     const check = (reported = member.learnersMax): void => {
       const learnersMax = Math.min(member.learnersMax, reported);
       if (learners.length < learnersMax) this.ifFit(others, next);
+      else if (reported < member.learnersMax) this.refuseLimit();
       else {
         this.retry(
           `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ` +

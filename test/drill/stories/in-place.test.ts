@@ -189,7 +189,7 @@ story('a voter is not removed if the learner limit would keep its successor out'
     const { flags } = c;
     c.flags = `--data-dir=empty --join=${a.clientUrl} --join-replace --max-learners=2`;
     c.start('--join-timeout=3s');
-    assert.match((await c.refuses(/cannot join/)).error, /--max-learners=1 is reached/);
+    assert.match((await c.refuses(/cannot join/)).error, /accepts fewer learners/);
     c.flags = flags;
     await assertVoters(a, '?abc');
   };
