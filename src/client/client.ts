@@ -56,6 +56,7 @@ import { backoffMs } from './calls/transient.js';
 import { sleep } from './calls/waits.js';
 import { conceal } from './calls/printable.js';
 import { SHARES_BYTES } from './calls/ownership.js';
+import type { Unchecked } from './calls/unchecked.js';
 
 export * from './core-exports.js';
 export type { WatchCreateRequest, WatchResponse, RangeResponse } from '../wire/gen/etcdserverpb.js';
@@ -115,7 +116,7 @@ export type { ResponseWatch } from './keyspace/watch.js';
 
 export type ClientHost = BalanceOptions['host'];
 
-export interface ClientOptions {
+export interface ClientOptions<AccountOption = Unchecked> {
   /** `127.0.0.1:2379`, `https://host:port`, `unix:///path`; one or several. */
   readonly endpoints?: string | readonly string[] | undefined;
   /** Instead of `endpoints`: a domain with `_etcd-client-ssl._tcp` or `_etcd-client._tcp` records. */
@@ -130,7 +131,7 @@ export interface ClientOptions {
    * mutual TLS and is read again for each new connection. Options in `tls` take precedence.
    */
   readonly certsDir?: string | undefined;
-  readonly account?: Account | AccountProvider | undefined;
+  readonly account?: AccountOption | undefined;
   /** Milliseconds that a usual call may take in all; 10 s if not given. */
   readonly timeoutMs?: number | undefined;
   /** Milliseconds for one attempt to connect; 5 s if not given, and with 0 the 20 s of gRPC. */
@@ -215,7 +216,7 @@ export class Client extends Scope {
     readonly [Service in keyof typeof METHOD_TABLES]: Calls<(typeof METHOD_TABLES)[Service]>;
   };
 
-  constructor(given: ClientOptions = {}) {
+  constructor(given: ClientOptions<Account | AccountProvider> = {}) {
     const isAddress = typeof given === 'string' || Array.isArray(given);
     const options = checkOptions<ClientOptions>(
       isAddress ? { endpoints: given } : given,

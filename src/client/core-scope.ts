@@ -21,6 +21,7 @@ import {
   type SessionOptions,
 } from './keyspace/session.js';
 import { Watch, type WatchOptions } from './keyspace/watch.js';
+import type { Unchecked } from './calls/unchecked.js';
 import { Printable } from './calls/printable.js';
 import { PARSE_CHECKS, ParsedCache, type ParseOptions } from './keyspace/parsed-cache.js';
 
@@ -47,8 +48,18 @@ export class CoreScope extends Printable {
   }
 
   /** A live local copy of the keys. Resolves once it is loaded; the request options apply to that load. With `parse`, it has validated values. */
-  cache<Parsed>(keys: Keys, options: ParseOptions<Parsed>): Promise<ParsedCache<Parsed>>;
-  cache(keys: Keys, options?: RequestOptions): Promise<Cache>;
+  cache<Parsed, Mock extends never = never>(
+    keys: Keys,
+    options: ParseOptions<Parsed>,
+  ): Promise<ParsedCache<Parsed> | Mock>;
+  // Only options of type `any` select the next overload. The compiler compares a mock or an override with
+  // `Mock` erased to `any`, so it may return a plain Cache. It infers a mock's parameters only if all
+  // overloads have the same type parameters.
+  cache<Untyped, _Mock extends never = never>(
+    keys: Unchecked,
+    options: Untyped & RequestOptions & { readonly isAny: never },
+  ): Promise<Cache>;
+  cache<_Parsed, _Mock extends never = never>(keys: Keys, options?: RequestOptions): Promise<Cache>;
   async cache(
     keys: Keys,
     given?: Partial<ParseOptions<unknown>>,
@@ -117,7 +128,7 @@ export class CoreScope extends Printable {
   }
 
   /** A lease that is renewed until it is closed or the cluster is unreachable for its TTL. */
-  async openSession(options?: SessionOptions): Promise<Session> {
+  async openSession(options?: SessionOptions<LeaseLike>): Promise<Session> {
     return openSession(this.caller, checkOptions(options, SESSION_CHECKS));
   }
 

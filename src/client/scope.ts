@@ -20,6 +20,7 @@ import { PriorityQueue, Queue } from './recipes/queues.js';
 import { Service, type UntypedMetadata } from './recipes/services.js';
 import { Topic } from './recipes/topic.js';
 import { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
+import type { LeaseLike } from './calls/operations.js';
 
 export class Scope extends CoreScope {
   /** Runs `work` until what it read is still true when what it wrote is stored. */
@@ -33,7 +34,7 @@ export class Scope extends CoreScope {
   }
 
   /** Resolves when nobody else holds the lock. */
-  async lock(name: Key, options?: LockOptions, mapped?: never): Promise<Lock> {
+  async lock(name: Key, options?: LockOptions<LeaseLike>, mapped?: never): Promise<Lock> {
     return acquireLock(
       this.caller,
       mutexQueue(this.space, name),
@@ -42,7 +43,7 @@ export class Scope extends CoreScope {
   }
 
   /** Resolves with undefined if the lock is held. */
-  async tryLock(name: Key, options?: LockOptions): Promise<Lock | undefined> {
+  async tryLock(name: Key, options?: LockOptions<LeaseLike>): Promise<Lock | undefined> {
     return tryLock(this.caller, mutexQueue(this.space, name), checkOptions(options, LOCK_CHECKS));
   }
 
@@ -50,7 +51,7 @@ export class Scope extends CoreScope {
   async withLock<Result>(
     name: Key,
     work: (lock: Lock) => Result | Promise<Result>,
-    options?: LockOptions,
+    options?: LockOptions<LeaseLike>,
   ): Promise<Result> {
     asFunction(work, 'work');
     const lock = await this.lock(name, options);

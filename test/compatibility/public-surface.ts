@@ -11,7 +11,7 @@ import { parse } from 'yaml';
 import { namesBelow, servedNames } from '../../tools/compatibility/states.js';
 import { ROOT } from '../harness/oracles.js';
 
-const LIBRARIES = {
+export const LIBRARIES = {
   'etcd-ts/client': 'src/client/client.ts',
   'etcd-ts/embed': 'src/embed/etcd.ts',
   'etcd-ts/raft': 'src/raft/raft.ts',

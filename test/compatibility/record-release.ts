@@ -12,6 +12,7 @@ import { publicSurface } from './public-surface.js';
 import { recordFeatures } from './record-features.js';
 import { recordOperations } from './record-operations.js';
 import { recordRecovery, recordSafeguards } from './record-safeguards.js';
+import { recordTypes, TYPES_FILE } from './recorded-types.js';
 import { Recording } from './recording.js';
 import {
   COMPACTED_REVISION,
@@ -38,6 +39,7 @@ assert.ok(parts.length > 0, `release ${version} is already recorded in ${target}
 
 const files = {};
 if (isMissing('surface.txt')) files['surface.txt'] = `${(await publicSurface(root)).join('\n')}\n`;
+if (isMissing(TYPES_FILE)) files[TYPES_FILE] = await recordTypes(root);
 for (const [jsonName, archiveName, record] of parts) {
   const recorded = await Recording.of(root, (recording) => record(recording, version));
   files[jsonName] = recorded.json;

@@ -93,12 +93,6 @@ export const WEB_MESSAGES = {
 export const WITHOUT_SERVER_CODE = {
   name: 'without-server-code',
   setup({ onLoad, onResolve }) {
-    // Without the codecs, no response causes this error.
-    const namespace = 'protobuf-error';
-    onResolve({ filter: /\/protobuf\.js$/ }, ({ path, importer }) =>
-      importer.endsWith('call-port.ts') ? { path, namespace } : undefined,
-    );
-    onLoad({ filter: /^/, namespace }, () => ({ contents: 'export class ProtobufError {}' }));
     onResolve({ filter: /^\.\/(varint|utf8)\.js$/ }, ({ path, resolveDir }) => ({
       path: join(resolveDir, path.replace(/js$/, 'ts')),
       sideEffects: false,

@@ -33,6 +33,7 @@ import {
   rejectArgument,
 } from './arguments.js';
 import { retained } from './ownership.js';
+import type { Unchecked } from './unchecked.js';
 
 /** Text is stored as UTF-8. */
 export type Value = string | Uint8Array;
@@ -65,9 +66,9 @@ export interface ListOptions extends ViewOptions, RevisionFilters {
   readonly keysOnly?: boolean | undefined;
 }
 
-export interface PutOptions {
+export interface PutOptions<LeaseOption = Unchecked> {
   /** The key ends with this lease. */
-  readonly lease?: LeaseLike | undefined;
+  readonly lease?: LeaseOption | undefined;
   /** Keeps the lease of the existing key. */
   readonly ignoreLease?: boolean | undefined;
   /** Keeps the value of the existing key; pass '' as the value. */
@@ -161,7 +162,7 @@ export function putRequest(
   space: KeySpace,
   key: Key,
   value: Value,
-  options: PutOptions,
+  options: PutOptions<LeaseLike>,
 ): PutRequest {
   return newPutRequest({
     key: space.key(key),
@@ -240,7 +241,7 @@ export function list(keys: Keys, given?: ListOptions, mapped?: unknown): Operati
   };
 }
 
-export function put(key: Key, value: Value, given?: PutOptions): Operation<Put> {
+export function put(key: Key, value: Value, given?: PutOptions<LeaseLike>): Operation<Put> {
   const options = checkPutOptions(given, PUT_CHECKS);
   const ownKey = retained(key);
   const ownValue = retained(value);

@@ -25,6 +25,7 @@ import {
   type Put,
   PUT_CHECKS,
   putOf,
+  type LeaseLike,
   type PutOptions,
   putRequest,
   unlessIndex,
@@ -98,7 +99,7 @@ export class Kv {
   async put(
     key: Key,
     value: Value,
-    given?: PutOptions & TtlOptions & RequestOptions,
+    given?: PutOptions<LeaseLike> & TtlOptions & RequestOptions,
   ): Promise<Put> {
     const options = checkPutOptions(given, PUT);
     const request = putRequest(this.space, key, value, options);

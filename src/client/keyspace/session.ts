@@ -22,6 +22,7 @@ import {
 } from '../calls/arguments.js';
 import { Printable, withJson } from '../calls/printable.js';
 import { newLifetime } from '../calls/signals.js';
+import type { Unchecked } from '../calls/unchecked.js';
 
 export interface Lease {
   readonly id: bigint;
@@ -35,11 +36,11 @@ export interface LeaseLife {
   readonly ttlSeconds: number;
 }
 
-export interface SessionOptions extends RequestOptions {
+export interface SessionOptions<LeaseOption = Unchecked> extends RequestOptions {
   /** How long the session outlives this program, or the connection; 60 s if not given. */
   readonly ttlSeconds?: number | undefined;
   /** Keeps a lease alive that exists already. */
-  readonly lease?: LeaseLike | undefined;
+  readonly lease?: LeaseOption | undefined;
 }
 
 const SESSION_TTL_SECONDS = 60;

@@ -29,6 +29,7 @@ import {
 } from '../calls/arguments.js';
 import { sendReads } from './reads.js';
 import { retained } from '../calls/ownership.js';
+import type { Unchecked } from '../calls/unchecked.js';
 
 export type Operations = readonly Operation<unknown>[];
 export type Results<Steps extends Operations> = {
@@ -52,12 +53,12 @@ export type Condition = (space: KeySpace) => Compare;
 const RELATIONS = { '=': 0, '>': 1, '<': 2, '!=': 3 } as const;
 const TARGETS = { version: 0, createRevision: 1, modRevision: 2, value: 3, lease: 4 } as const;
 
-export interface Operands {
+export interface Operands<LeaseOption = Unchecked> {
   readonly version: number;
   readonly createRevision: number;
   readonly modRevision: number;
   readonly value: Value;
-  readonly lease: LeaseLike;
+  readonly lease: LeaseOption;
 }
 
 /** `compare('a', 'version', '=', 3)`. A key that does not exist has version and revisions 0. */
@@ -65,7 +66,7 @@ export function compare<Target extends keyof Operands>(
   keys: Keys,
   target: Target,
   relation: keyof typeof RELATIONS,
-  operand: Operands[Target],
+  operand: Operands<LeaseLike>[Target],
 ): Condition {
   const field = asTarget(target, 'target');
   const isEquality = ['==', '==='].includes(relation);

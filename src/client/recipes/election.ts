@@ -91,6 +91,11 @@ export class Election {
   /** The leader now, and each new one or new value, for `for await`. */
   observe(options: {
     readonly signal?: AbortSignal | undefined;
+    readonly vacancies: false;
+  }): AsyncIterableIterator<KeyValue>;
+  // Options of type `any` select the first overload, and `ReturnType` the last.
+  observe(options: {
+    readonly signal?: AbortSignal | undefined;
     readonly vacancies: boolean;
   }): AsyncIterableIterator<KeyValue | undefined>;
   observe(options?: { readonly signal?: AbortSignal | undefined }): AsyncIterableIterator<KeyValue>;

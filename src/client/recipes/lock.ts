@@ -26,12 +26,13 @@ import { checkOptions, asReference, type Checks } from '../calls/arguments.js';
 import { Printable } from '../calls/printable.js';
 import { hasReason } from '../calls/etcd-error.js';
 import type { Bytes } from '../calls/ownership.js';
+import type { Unchecked } from '../calls/unchecked.js';
 
-export interface LockOptions extends SessionOptions {
+export interface LockOptions<LeaseOption = Unchecked> extends SessionOptions<LeaseOption> {
   /** The lock stands on this session; one of its own if not given. */
   readonly session?: Session | undefined;
   /** An existing lease, which is renewed until the release, and never revoked. */
-  readonly lease?: SessionOptions['lease'];
+  readonly lease?: LeaseOption | undefined;
 }
 
 export const LOCK_CHECKS: Checks = {

@@ -13,15 +13,16 @@ import {
   tryLock,
 } from './lock.js';
 import { Recipe } from './recipe.js';
+import type { LeaseLike } from '../calls/operations.js';
 
 export class ReadWriteLock extends Recipe {
   /** Waits for the earlier writers. */
-  readLock(options?: LockOptions): Promise<Lock> {
+  readLock(options?: LockOptions<LeaseLike>): Promise<Lock> {
     return this.acquire('read/', 'write/', options);
   }
 
   /** Waits for the earlier readers and writers. */
-  writeLock(options?: LockOptions): Promise<Lock> {
+  writeLock(options?: LockOptions<LeaseLike>): Promise<Lock> {
     return this.acquire('write/', '', options);
   }
 
@@ -45,12 +46,12 @@ export class Semaphore extends Recipe {
   }
 
   /** Waits for one permit. */
-  async acquire(options?: LockOptions): Promise<Lock> {
+  async acquire(options?: LockOptions<LeaseLike>): Promise<Lock> {
     return acquireLock(this.caller, this.queue(), checkOptions(options, LOCK_CHECKS));
   }
 
   /** Resolves with undefined if no permit is free. */
-  async tryAcquire(options?: LockOptions): Promise<Lock | undefined> {
+  async tryAcquire(options?: LockOptions<LeaseLike>): Promise<Lock | undefined> {
     return tryLock(this.caller, this.queue(), checkOptions(options, LOCK_CHECKS));
   }
 

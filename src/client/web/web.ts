@@ -28,14 +28,15 @@ import {
 } from './gateway.js';
 import type { GatewayJson } from './json-messages.js';
 import { conceal } from '../calls/printable.js';
+import type { Unchecked } from '../calls/unchecked.js';
 
 export * from '../core-exports.js';
 export type { GatewayJson };
 
-export interface ClientOptions {
+export interface ClientOptions<AccountOption = Unchecked> {
   /** URLs, which may have a path. The default is the page's origin, or else `127.0.0.1:2379`. */
   readonly endpoints?: string | readonly string[] | undefined;
-  readonly account?: Account | AccountProvider | undefined;
+  readonly account?: AccountOption | undefined;
   /** The deadline of a call, including retries; 10,000 by default. */
   readonly timeoutMs?: number | undefined;
   /** Serializable reads never return a revision older than one that this client has seen. */
@@ -52,7 +53,7 @@ const CLIENT_CHECKS = {
 export class Client extends CoreScope {
   private readonly gateway: Gateway;
 
-  constructor(given?: ClientOptions) {
+  constructor(given?: ClientOptions<Account | AccountProvider>) {
     const options = checkOptions(given, CLIENT_CHECKS);
     const { endpoints = pageOrigin() ?? '127.0.0.1:2379', timeoutMs = CLIENT_TIMEOUT_MS } = options;
     if (endpoints.length === 0) rejectArgument('options.endpoints', 'HTTP URLs', endpoints);

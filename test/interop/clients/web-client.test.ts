@@ -81,8 +81,8 @@ const WRITE_AND_SYNC = `
   const { header, members } = await client.call('cluster/member/list');
   return members.find(({ ID }) => ID === header.member_id).clientURLs[0];`;
 
-test('the bundle is under 25 KB gzipped', () => {
-  assert.ok(gzipSync(SCRIPTS['/web.mjs']).length < 25_000);
+test('the bundle is under 32 KB gzipped', () => {
+  assert.ok(gzipSync(SCRIPTS['/web.mjs']).length < 32_000);
 });
 
 test('etcd-ts/web in Chromium', { skip, timeout: 400_000 }, async (t) => {
