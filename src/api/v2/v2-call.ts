@@ -51,6 +51,7 @@ export const JSON_TYPE: HttpHeader = ['Content-Type', 'application/json'];
 const CODES: Readonly<Record<number, StatusCode>> = {
   400: Code.invalidArgument,
   404: Code.notFound,
+  429: Code.unavailable,
   500: Code.unavailable,
 };
 
@@ -124,7 +125,7 @@ export class V2Call implements BodyHolder {
 
   giveUp(): void {
     if (this.isOver) this.gate.cut();
-    else this.fail(new V2Error('internal', TOO_MUCH_IN_FLIGHT));
+    else this.fail(new V2Error('busy', TOO_MUCH_IN_FLIGHT));
   }
 
   /** Makes a v3 call. If it fails, that is the response, and `done` is not called. */
@@ -288,7 +289,10 @@ export class V2Call implements BodyHolder {
     if (message.endsWith(Errors.permissionDenied.message))
       this.fail(new V2Error('unauthorized', LACKS_PERMISSION), status);
     else if (isDenied) this.fail(new V2Error('unauthorized', 'Insufficient credentials'), status);
-    else this.fail(new V2Error('internal', latin1(utf8(message))), status);
+    else {
+      const kind = status.rejectedFor === undefined ? 'internal' : 'busy';
+      this.fail(new V2Error(kind, latin1(utf8(message))), status);
+    }
   }
 
   /** Ends a response that is sent in pieces. */

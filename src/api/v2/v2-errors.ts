@@ -18,6 +18,8 @@ const ERRORS = {
   refreshValue: [211, 400, 'Value provided on refresh'],
   refreshTtlRequired: [212, 400, 'A TTL must be provided on refresh'],
   internal: [300, 500, 'Raft Internal Error'],
+  // Go's client leaves a member after any 5xx status, and Patroni retries only after error 300 or 301.
+  busy: [300, 429, 'Raft Internal Error'],
   indexCleared: [401, 400, 'The event in requested index is outdated and cleared'],
 } as const;
 

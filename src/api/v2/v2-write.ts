@@ -108,7 +108,7 @@ export class V2Write {
     }
     const plan =
       ++this.attempts > V2_WRITE_ATTEMPTS_MAX
-        ? new V2Error('internal', 'too many concurrent writes to this key; nothing was written')
+        ? new V2Error('busy', 'too many concurrent writes to this key; nothing was written')
         : planWrite(request, chain, child !== undefined);
     if (plan instanceof V2Error || call.isOver) {
       this.leases.release(() => plan instanceof V2Error && call.fail(plan));

@@ -83,7 +83,9 @@ test('a request counts once towards the rate limit', async (t) => {
   await root.rpc.tenant.tenantUpdate({ name: 'team', maxRps: 1 });
   assert.equal((await ask('GET', '/keys/d')).node?.nodes.length, 30);
   const burst = await Promise.all(Array.from({ length: 20 }, () => ask('GET', '/keys/none')));
-  assert.match(burst.map(({ cause }) => cause).join(), /max-rps/);
+  // Go's client would leave the member after a 5xx status, and Patroni retries after error 300.
+  const { status, errorCode } = burst.find(({ cause }) => cause.includes('max-rps'));
+  assert.deepEqual([status, errorCode], [429, 300]);
 });
 
 test("a directory's TTL can be extended, renewed, removed and shortened", async (t) => {
