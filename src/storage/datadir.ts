@@ -46,6 +46,11 @@ export const MEMBER_ENTRIES = {
     writer: 'The member',
     damage: 'History is kept for longer.',
   },
+  'backup-ages': {
+    purpose: "The ages of the backup's base snapshots, for its retention",
+    writer: 'The member',
+    damage: 'Backups are kept for longer.',
+  },
   'backup-ancestry': {
     purpose: 'The backup timelines that this member continues',
     writer: 'The member, `backup restore` and `recover`',

@@ -63,6 +63,22 @@ scenario('objects expire although no member runs for a whole retention period', 
   assert.ok(ageMs > 30_000 && ageMs < 65_000, `${ageMs}`);
 });
 
+scenario(
+  'objects expire although no member runs for a whole snapshot interval',
+  async (cluster) => {
+    await cluster.begin(1, { snapshotIntervalMs: 40_000, retentionMs: 45_000 });
+    for (let day = 0; day < 7; day++) {
+      await cluster.write('v', 4, 5000);
+      await cluster.crashFor(cluster.leader(), 25_000);
+      await cluster.sleep(5000);
+    }
+    // A day of 50 s has at most 25 s of running time.
+    const [{ first }] = await cluster.ranges();
+    const ageMs = cluster.wallMs - first.timeMs;
+    assert.ok(ageMs > 90_000 && ageMs < 260_000, `${ageMs}`);
+  },
+);
+
 for (const errorMs of [-DAY_MS, DAY_MS]) {
   scenario(`a clock that is off by ${errorMs} ms for 3 s changes no time`, async (cluster) => {
     await cluster.begin(1, { snapshotIntervalMs: HOUR_MS });

@@ -12,6 +12,7 @@ import type { TimerHandle } from '../../host/host.js';
 import { BackupError } from '../../host/object-store.js';
 import type { AskPeer } from '../../peer/ports.js';
 import type { Timeline } from '../../storage/archive/names.js';
+import { RetentionFile } from '../maintenance/retention-file.js';
 import type { BackupMetrics } from '../metrics/backup-metrics.js';
 import { Ancestry } from './ancestry.js';
 import { ArchiveCheck } from './archive-check.js';
@@ -51,6 +52,7 @@ export class Backup {
   private readonly others: OtherTimelines;
   private readonly verifier: BaseVerifier;
   private readonly expiry: Expiry;
+  private readonly agesFile: RetentionFile;
   private readonly audit: BaseAudit;
   private readonly bases: BaseSchedule;
   private readonly writer: TimelineWriter;
@@ -82,6 +84,7 @@ export class Backup {
     });
     this.verifier = new BaseVerifier(member, target, askPeer);
     this.expiry = new Expiry(target, this.others, this.verifier);
+    this.agesFile = new RetentionFile(member, `${member.options.dataDir}/member/backup-ages`);
     this.audit = new BaseAudit(member, target, {
       ...{ verifier: this.verifier, expiry: this.expiry, ancestry, onFailure },
       onVerdict: () => this.writer.request('survey'),
@@ -108,6 +111,7 @@ export class Backup {
     if (this.state.kind === 'closed') return;
     assert(this.state.kind === 'created', 'a backup starts once');
     this.state = { kind: 'running' };
+    this.expiry.resume(this.agesFile.load());
     this.writer.start();
     this.tick();
   }
@@ -134,6 +138,7 @@ export class Backup {
     this.bases.upload?.cancel('the member is stopping');
     this.verifier.close();
     this.ancestry.close();
+    this.agesFile.close();
     this.target.store.close();
     if (state.kind === 'stopping') state.done();
   }
@@ -195,6 +200,7 @@ export class Backup {
     const current = this.currentOf(timelines);
     if (lostId !== undefined) this.health.onLostTimeline(lostId);
     this.expiry.observe(timelines);
+    this.agesFile.save(this.expiry.ages());
     this.audit.observe(current);
     this.others.review(timelines, this.writer.position?.timelineId);
     this.check.run(current, this.role.isActive);

@@ -177,3 +177,20 @@ test("a released timeline is deleted even if nothing of the member's own has exp
     .marker(2, 5, 'released');
   assert.equal(start(layout).run(), '2:base@5');
 });
+
+test('saved ages continue in the next process, for the same bases only', () => {
+  const before = start(withBases({ index: 10, nonce: '0000000a' }));
+  before.archive.base(1, { index: 20, nonce: 'bbbbbbbb' });
+  before.observe();
+  before.state.monotonicMs += 30;
+  const { archive, state, expiry, observe } = start(before.archive);
+  expiry.resume(before.expiry.ages());
+  archive.base(1, { index: 30, nonce: 'cccccccc' });
+  observe();
+  state.monotonicMs += 4;
+  assert.deepEqual(expiry.ages(), [
+    { id: 0xcccccccc, ageMs: 4 },
+    { id: 0xbbbbbbbb, ageMs: 34 },
+    { id: 0xa, ageMs: RETENTION_MS + 34 },
+  ]);
+});

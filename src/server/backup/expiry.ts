@@ -2,6 +2,7 @@
 //
 // A timestamp proves no age, because any clock can be wrong for a moment. So a base must also have
 // been known for the retention period by monotonic clocks. Time in which no member ran does not count.
+// The member saves for how long it has known each base, so that its running time adds up across restarts.
 
 import { assert } from '../../base/assert.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
@@ -18,10 +19,13 @@ import {
   provenAges,
   runDeletions,
 } from '../../storage/archive/retention.js';
+import type { SavedAge } from '../maintenance/retention-file.js';
 import type { BaseVerifier } from './base-verifier.js';
 import type { OtherTimelines } from './other-timelines.js';
 import type { BackupTarget } from './target.js';
 import { findLocked } from './locked-timelines.js';
+
+const NONCE_DIGITS = 8;
 
 export interface Listing {
   readonly extents: readonly Extent[];
@@ -32,7 +36,7 @@ export class Expiry {
   private readonly target: BackupTarget;
   private readonly others: OtherTimelines;
   private readonly verifier: BaseVerifier;
-  /** For the nonce of each listed base, the monotonic time at which this process first saw it. */
+  /** For the nonce of each listed base, the monotonic time at which this process first saw it, less its saved age. */
   private seenMs = new Map<string, number>();
   private timelines: readonly Timeline[] = [];
 
@@ -40,6 +44,21 @@ export class Expiry {
     this.target = target;
     this.others = others;
     this.verifier = verifier;
+  }
+
+  /** Continues from the `ages` of an earlier process. */
+  resume(ages: readonly SavedAge[]): void {
+    const nowMs = this.target.clock.monotonicMs();
+    for (const { id, ageMs } of ages)
+      this.seenMs.set(id.toString(16).padStart(NONCE_DIGITS, '0'), nowMs - ageMs);
+  }
+
+  /** The youngest base comes first, because it proves the ages of its predecessors. */
+  ages(): SavedAge[] {
+    return this.timelines
+      .flatMap(({ bases }) => bases)
+      .map((base) => ({ id: Number.parseInt(base.nonce, 16), ageMs: this.observedMs(base) }))
+      .sort((a, b) => a.ageMs - b.ageMs);
   }
 
   observe(timelines: readonly Timeline[]): void {

@@ -72,10 +72,8 @@ export class AutoCompaction {
   start(): void {
     const { retention, member } = this;
     if (retention.kind === 'periodic') {
-      const saved = this.file
-        .load()
-        .filter(({ revision }) => revision <= member.state.store.currentRevision);
-      for (const age of saved) this.ages.note(age);
+      const saved = this.file.load().filter(({ id }) => id <= member.state.store.currentRevision);
+      for (const { id, ageMs } of saved) this.ages.note({ revision: id, ageMs });
       this.saveLater(retention.periodMs, 0);
     }
     this.tickLater();
@@ -106,7 +104,8 @@ export class AutoCompaction {
   private saveLater(periodMs: number, uptimeMs: number): void {
     const delayMs = Math.min(SAVE_MS_MAX, Math.max(SAVE_MS_MIN, Math.ceil(SAVE_SHARE * uptimeMs)));
     this.saveTimer = this.member.host.timers.after(delayMs, () => {
-      this.file.save(this.ages.list(periodMs / SAVED_NOTES));
+      const ages = this.ages.list(periodMs / SAVED_NOTES);
+      this.file.save(ages.map(({ revision, ageMs }) => ({ id: revision, ageMs })));
       // The next restart may come before the first tick.
       if (uptimeMs < this.tickMs) this.tick();
       this.saveLater(periodMs, uptimeMs + delayMs);

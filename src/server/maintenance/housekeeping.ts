@@ -41,7 +41,11 @@ export class Housekeeping {
     });
     this.compaction =
       options.retention &&
-      new AutoCompaction(member, new RetentionFile(member, paths.memberDir), options.retention);
+      new AutoCompaction(
+        member,
+        new RetentionFile(member, `${paths.memberDir}/retention`),
+        options.retention,
+      );
     const { defragmentations, compaction: autoCompaction } = this;
     const spacePorts = { propose, followsGoEtcd, defragmentations, autoCompaction };
     this.space = new SpaceControl(member, spacePorts);
