@@ -1,4 +1,4 @@
-# Prometheus alert rules for stalled disks, the scrub, --auto-repair and --auto-reclaim.
+# Prometheus alert rules for stalled disks, the scrub, --auto-repair, --auto-reclaim and the space of tenants.
 groups:
   - name: etcd-disk
     rules:
@@ -29,6 +29,15 @@ groups:
           summary: The etcd member {{ $labels.instance }} cannot free enough space ({{ $labels.reason }}).
           description: Run etcdctl doctor for the remedy, before writes fail.
           runbook: docs/reference/SPACE.md#automatic-reclaim
+      # A tenant can be refused for only a part of each retention period.
+      - alert: EtcdTenantWritesRefused
+        expr: max_over_time(etcd_tenant_writes_refused[5m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The etcd member {{ $labels.instance }} has no space for tenant {{ $labels.tenant }} ({{ $labels.reason }}).
+          description: The tenant's writes fail. Run etcdctl doctor for the remedy.
+          runbook: docs/reference/TENANTS.md#compaction
       - alert: EtcdStorageStalled
         expr: etcd_server_storage_stalled > 0
         for: 1m

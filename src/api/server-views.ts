@@ -96,6 +96,7 @@ export interface MaintenanceServer extends ClusterServer, StatusView, WriteServe
 
 export interface MetricsView extends StatusView, WatchServer {
   readonly requests: Pick<Requests, 'proposals'>;
+  readonly housekeeping: Pick<Housekeeping, 'tenantSpace'>;
 }
 
 export interface ConsoleServer extends StatusView {

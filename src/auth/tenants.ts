@@ -9,6 +9,9 @@
 //
 // ID is random, so a tenant cannot read the history of an earlier tenant of the same name. The data
 // consists of `keys/KEY` for each key and `leases/LEASE` for each lease (api/tenants/leases.ts).
+//
+// Read-only users have the role `__tenants/NAME/ID/readers` instead, which may only read the data.
+// To Go etcd and to releases before 0.8.0 that is an ordinary role, so they allow no write either.
 
 import { Code, type EtcdError, etcdError, isEtcdError } from '../base/errors.js';
 import { type Permission, PermissionType } from '../wire/gen/authpb.js';
@@ -25,6 +28,8 @@ export const LIMITS: readonly Limit[] = ['maxBytes', 'maxKeys', 'maxRps'];
 export interface Tenant extends Readonly<Record<Limit, number>> {
   readonly name: string;
   readonly role: string;
+  /** It exists once the tenant has had a read-only user. */
+  readonly readerRole: string;
   readonly status: 'active' | 'incomplete' | 'deleting';
   /** 63 bits; 0n while incomplete. */
   readonly id: bigint;
@@ -42,6 +47,7 @@ const SERIAL_DIGITS = 16;
 export class Tenants {
   private readonly auth: AuthStore;
   private revision = -1;
+  /** Each tenant is listed under both of its roles. */
   private readonly byRole = new Map<string, Tenant>();
 
   constructor(auth: AuthStore) {
@@ -53,12 +59,26 @@ export class Tenants {
     return this.auth.isEnabled && this.current().size > 0;
   }
 
+  get count(): number {
+    return this.current().size / 2;
+  }
+
   all(): Tenant[] {
-    return [...this.current().values()];
+    return [...new Set(this.current().values())];
   }
 
   find(name: string): Tenant | undefined {
     return this.current().get(TENANTS_PREFIX + name);
+  }
+
+  ofRole(role: string): Tenant | undefined {
+    return this.current().get(role);
+  }
+
+  /** The tenant whose data includes a stored key. */
+  ownerOf(key: string): Tenant | undefined {
+    const tenant = this.current().get(key.slice(0, key.indexOf('/', TENANTS_PREFIX.length)));
+    return tenant !== undefined && key.startsWith(tenant.dataPrefix) ? tenant : undefined;
   }
 
   /** The tenant in whose keyspace the user's requests are served, if any. */
@@ -74,7 +94,7 @@ export class Tenants {
     let found: Tenant | undefined;
     for (const role of roles) {
       const tenant = this.current().get(role);
-      if (tenant !== undefined && found !== undefined) {
+      if (tenant !== undefined && found !== undefined && tenant !== found) {
         return denied(`the user belongs to both tenant ${found.name} and tenant ${tenant.name}`);
       }
       found ??= tenant;
@@ -83,8 +103,18 @@ export class Tenants {
     return denied(`tenant ${found.name} has status ${found.status}`);
   }
 
-  usersOf({ role }: Tenant): string[] {
-    return this.auth.userNames().filter((user) => this.auth.hasRole(user, role));
+  usersOf(tenant: Tenant): string[] {
+    return this.auth.userNames().filter((user) => this.rolesIn(tenant, user).length > 0);
+  }
+
+  /** A user has both roles only while its access changes. */
+  rolesIn({ role, readerRole }: Tenant, user: string): string[] {
+    return [role, readerRole].filter((one) => this.auth.hasRole(user, one));
+  }
+
+  /** For a user of the tenant. */
+  isReader({ role }: Tenant, user: string): boolean {
+    return !this.auth.hasRole(user, role);
   }
 
   /** Without authentication, a tenant's clients would silently switch to the shared key space. */
@@ -98,9 +128,20 @@ export class Tenants {
   /** Deleting only the role would leave the tenant's keys and leases behind. */
   validateRoleDelete(role: string): EtcdError | undefined {
     const tenant = this.current().get(role);
-    if (tenant === undefined || tenant.status === 'incomplete') return undefined;
+    if (tenant?.role !== role || tenant.status === 'incomplete') return undefined;
     const { name } = tenant;
     return precondition(`this role defines tenant ${name}; use "etcdctl tenant delete ${name}"`);
+  }
+
+  /** The permission on a tenant's data records its ID and status. `permType` is absent in a revocation. */
+  validatePermission(role: string, permission: Partial<Permission> = {}): EtcdError | undefined {
+    const tenant = this.current().get(role);
+    if (tenant?.status !== 'active') return undefined;
+    const { key, rangeEnd } = rangeUnder(tenant.dataPrefix);
+    const isData = permission.key === key && permission.rangeEnd === rangeEnd;
+    const kept = role === tenant.role ? PermissionType.readwrite : PermissionType.read;
+    if (!isData || permission.permType === kept) return undefined;
+    return precondition(`this permission defines tenant ${tenant.name}; ${readerAdvice(tenant)}`);
   }
 
   /** Another role would give access outside the tenant through a Go etcd member. */
@@ -112,7 +153,9 @@ export class Tenants {
       .find((one) => one?.status === 'active');
     if (tenant === undefined) return undefined;
     const advice = `revoke the roles of user ${JSON.stringify(user)} first`;
-    return precondition(`a user of tenant ${tenant.name} cannot have another role; ${advice}`);
+    return precondition(
+      `a user of tenant ${tenant.name} cannot have another role; ${advice}, or, ${readerAdvice(tenant)}`,
+    );
   }
 
   private current(): ReadonlyMap<string, Tenant> {
@@ -124,7 +167,8 @@ export class Tenants {
       const name = role.slice(TENANTS_PREFIX.length);
       const permissions = auth.permissionsOf(role);
       if (isTenantName(name) && !isEtcdError(permissions)) {
-        byRole.set(role, parseTenant(name, permissions));
+        const tenant = parseTenant(name, permissions);
+        byRole.set(role, tenant).set(tenant.readerRole, tenant);
       }
     }
     return byRole;
@@ -136,7 +180,11 @@ export function isTenantName(name: string): boolean {
 }
 
 export function dataPrefixOf(name: string, id: bigint): string {
-  return `${TENANTS_PREFIX}${name}/${id.toString(16).padStart(ID_DIGITS, '0')}/`;
+  return `${TENANTS_PREFIX}${name}/${idText(id)}/`;
+}
+
+export function idText(id: bigint): string {
+  return id.toString(16).padStart(ID_DIGITS, '0');
 }
 
 /** The data prefix that a key under TENANTS_PREFIX would have if it belonged to a tenant. */
@@ -186,6 +234,7 @@ function parseTenant(name: string, permissions: readonly Permission[]): Tenant {
   return {
     name,
     role,
+    readerRole: `${dataPrefix}readers`,
     status: statusOf(data),
     id,
     dataPrefix,
@@ -201,6 +250,10 @@ function parseTenant(name: string, permissions: readonly Permission[]): Tenant {
 function statusOf(data: Permission | undefined): Tenant['status'] {
   if (data === undefined) return 'incomplete';
   return data.permType === PermissionType.readwrite ? 'active' : 'deleting';
+}
+
+function readerAdvice({ name }: Tenant): string {
+  return `for read-only access, use "etcdctl tenant add-user --read-only ${name} USER"`;
 }
 
 function denied(reason: string): EtcdError {

@@ -19,7 +19,12 @@ export interface HistoryStep {
   readonly sizeBytes: number;
 }
 
-export class HistorySizes {
+export interface HistoryObserver {
+  /** The change of `key` at `revision` has made records of this size history. */
+  onHistory(key: string, revision: Revision, sizeBytes: number): void;
+}
+
+export class HistorySizes implements HistoryObserver {
   liveBytes = 0;
   /** Whether the steps include the history that is older than this object. */
   isComplete = false;
@@ -37,11 +42,14 @@ export class HistorySizes {
         this.liveBytes += inPage(index.storedBytes(id, Infinity));
   }
 
-  /** HOT: mvcc.put. `replacedBytes` is 0 for a new key. */
-  add(revision: Revision, recordBytes: number, replacedBytes: number, isDelete: boolean): void {
-    const historyBytes = inPage(replacedBytes) + (isDelete ? inPage(recordBytes) : 0);
+  /** HOT: mvcc.put. */
+  add(revision: Revision, recordBytes: number, historyBytes: number): void {
     this.liveBytes += inPage(recordBytes) - historyBytes;
-    this.openBytes += historyBytes;
+    this.onHistory('', revision, historyBytes);
+  }
+
+  onHistory(_key: string, revision: Revision, sizeBytes: number): void {
+    this.openBytes += sizeBytes;
     if (this.openBytes < this.stepBytes) return;
     // A compaction takes a revision as a whole.
     const last = this.steps.length - 1;
@@ -64,20 +72,20 @@ export class HistorySizes {
   }
 }
 
-/** Adds the changes in (after, upTo] to `sizes`. The revision `after` must be pinned. */
+/** Reports the history of the changes in (after, upTo]. The revision `after` must be pinned. */
 export class HistoryScan implements Work {
   private readonly source: RecordSource;
-  private readonly sizes: HistorySizes;
+  private readonly observer: HistoryObserver;
   private readonly end: { main: Revision; sub: number };
   private from: { main: Revision; sub: number };
 
   constructor(
     source: RecordSource,
-    sizes: HistorySizes,
+    observer: HistoryObserver,
     range: Record<'after' | 'upTo', Revision>,
   ) {
     this.source = source;
-    this.sizes = sizes;
+    this.observer = observer;
     this.from = { main: range.after + 1, sub: 0 };
     this.end = { main: range.upTo + 1, sub: 0 };
   }
@@ -106,7 +114,9 @@ export class HistoryScan implements Work {
       for (const { main, id, sizeBytes, isDelete } of changes) {
         const replaces = id !== 0 && index.get(id, main - 1);
         const replacedBytes = replaces ? readRecord(source, id, true).length : 0;
-        this.sizes.add(main, sizeBytes, replacedBytes, isDelete);
+        const historyBytes = historyBytesOf(replacedBytes, isDelete ? sizeBytes : 0);
+        if (historyBytes > 0)
+          this.observer.onHistory(id === 0 ? '' : index.key(id), main, historyBytes);
         readBytes += sizeBytes + replacedBytes;
       }
       if (slice.isOverWith(2 * VISITS_PER_VALUE * changes.length, readBytes)) return 'again';
@@ -116,6 +126,11 @@ export class HistoryScan implements Work {
   fetch(): void {
     fail('a history scan does not prefetch');
   }
+}
+
+/** What one change adds to the history. Each size is 0 if there is no such record. */
+export function historyBytesOf(replacedBytes: number, tombstoneBytes: number): number {
+  return inPage(replacedBytes) + inPage(tombstoneBytes);
 }
 
 function inPage(recordBytes: number): number {

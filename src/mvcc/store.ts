@@ -38,7 +38,7 @@ import { type CompactionHost, Compactions } from './compaction.js';
 import { DamagedRecord } from './damaged-record.js';
 import { DeleteKeysWork, DeleteWork } from './delete.js';
 import { type CompactionHash, type HashKvResult, HashWork } from './hash.js';
-import { HistoryScan, HistorySizes } from './history-sizes.js';
+import { type HistoryObserver, HistoryScan, HistorySizes } from './history-sizes.js';
 import type { KeyIndex } from './index/key-index.js';
 import { KeyValueFields } from './key-value.js';
 import { type Pin, Pins } from './pins.js';
@@ -90,6 +90,7 @@ export class Store {
 
   /** Is charged for the writes. The apply loop passes each entry's part on to its client. */
   readonly writeAccount: CostAccount = { workUnits: 0 };
+  historyObserver: HistoryObserver | undefined;
 
   private readonly options: StoreOptions;
   private readonly source: RecordSource;
@@ -208,6 +209,12 @@ export class Store {
     return this.compactions.isBusy;
   }
 
+  /** Whether a compaction to this revision, or to a later one, has finished. */
+  hasFreed(revision: Revision): boolean {
+    if (revision > this.compactRevision) return false;
+    return revision <= (compactionRevision(this.options.backend, 'finishedCompactRev') ?? 0);
+  }
+
   /** A compaction waits for a reader of an older revision. */
   get isCompactionPinned(): boolean {
     return this.isCompacting && this.pins.isBlocked(this.compactRevision);
@@ -229,10 +236,14 @@ export class Store {
     const { sizes, unsizedRevision: upTo } = this;
     if (sizes === undefined || upTo === undefined) return;
     this.unsizedRevision = undefined;
-    const after = Math.min(upTo, Math.max(0, this.compactRevision));
     const older = new HistorySizes(sizes.stepBytes);
-    const scan = new HistoryScan(this.source, older, { after, upTo });
-    this.read(scan, after, () => sizes.completeWith(older));
+    this.scanHistory(upTo, older, () => sizes.completeWith(older));
+  }
+
+  /** Reports the history that is not compacted, up to a revision. */
+  scanHistory(upTo: Revision, observer: HistoryObserver, done: () => void): void {
+    const after = Math.min(upTo, Math.max(0, this.compactRevision));
+    this.read(new HistoryScan(this.source, observer, { after, upTo }), after, done);
   }
 
   /** Keeps what is readable at `revision` (not compacted yet) from the passes of compactions. */
@@ -583,7 +594,7 @@ export class Store {
 
   private beginWrite(): Writer {
     assert(this.writer === undefined && !this.isClosed, 'writes come one after the other');
-    const writer = new Writer(this.source, this.currentRevision, this.sizes);
+    const writer = new Writer(this.source, this.currentRevision, this.sizes, this.historyObserver);
     this.writer = writer;
     return writer;
   }

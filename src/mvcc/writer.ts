@@ -9,7 +9,7 @@
 import { assert } from '../base/assert.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import type { Change } from './answers.js';
-import type { HistorySizes } from './history-sizes.js';
+import { type HistoryObserver, type HistorySizes, historyBytesOf } from './history-sizes.js';
 import type { KeyId } from './index/key-index.js';
 import { encodeKeyValue, encodeTombstone } from './key-value.js';
 import type { StoreCalls } from './metrics.js';
@@ -29,8 +29,15 @@ export class Writer implements StoreCalls {
 
   private readonly source: RecordSource;
   private readonly sizes: HistorySizes | undefined;
+  private readonly observer: HistoryObserver | undefined;
 
-  constructor(source: RecordSource, current: Revision, sizes?: HistorySizes) {
+  constructor(
+    source: RecordSource,
+    current: Revision,
+    sizes?: HistorySizes,
+    observer?: HistoryObserver,
+  ) {
+    this.observer = observer;
     this.sizes = sizes;
     this.source = source;
     this.main = current + 1;
@@ -63,7 +70,7 @@ export class Writer implements StoreCalls {
     const numbers = { created, main, version };
     const bytes = encodeKeyValue(key, numbers, value, lease, this.source.records);
     this.source.backend.putRevision(main, sub, false, bytes);
-    this.sizes?.add(main, bytes.length, version > 1 ? index.storedBytes(id, main) : 0, false);
+    this.measure(key, bytes, version > 1 ? historyBytesOf(index.storedBytes(id, main), 0) : 0);
     index.setStoredBytes(id, bytes.length);
     if (sub < CHANGES_ON_HEAP_MAX)
       this.changes.push({ key, tombstone: false, createRevision: created, version, bytes });
@@ -82,9 +89,14 @@ export class Writer implements StoreCalls {
     this.source.values.drop(id);
     const bytes = encodeTombstone(key, this.source.records);
     this.source.backend.putRevision(this.main, sub, true, bytes);
-    this.sizes?.add(this.main, bytes.length, index.storedBytes(id, this.main), true);
+    this.measure(key, bytes, historyBytesOf(index.storedBytes(id, this.main), bytes.length));
     if (sub < CHANGES_ON_HEAP_MAX)
       this.changes.push({ key, tombstone: true, createRevision, version: 0, bytes });
     index.leased.set(id, 0n);
+  }
+
+  private measure(key: string, record: Uint8Array, historyBytes: number): void {
+    this.sizes?.add(this.main, record.length, historyBytes);
+    if (historyBytes > 0) this.observer?.onHistory(key, this.main, historyBytes);
   }
 }

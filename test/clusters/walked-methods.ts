@@ -137,6 +137,8 @@ export function methodRows(peerUrl: string): Readonly<Record<string, MethodRow>>
     'Tenant/TenantList': { access: 'root' },
     'Tenant/TenantDelete': { access: 'root', request: byName },
     'Tenant/TenantAddUser': { access: 'root', request: tenantUser },
+    'Tenant/TenantAddReader': { access: 'root', request: tenantUser },
+    'Tenant/TenantRestore': { access: 'root', request: byName },
     'Tenant/TenantRemoveUser': { access: 'root', request: tenantUser },
     'Traffic/Top': { access: 'root' },
     'Usage/KeyUsage': {

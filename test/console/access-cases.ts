@@ -82,9 +82,16 @@ export const ACCESS_CASES: Cases = {
     await page.clickInRow(TENANTS, 'shop', 'Remove');
     await page.submit('Remove user');
     await page.gone(TENANTS, 'guest');
+    await page.clickInRow(TENANTS, 'shop', 'Add user');
+    await page.click('dialog [name=read_only]');
+    await page.submit('Add user', { user: 'guest' });
+    await page.read(TENANTS, 'guest (read-only)');
     await page.clickInRow(TENANTS, 'shop', 'Delete');
     await page.submit('Delete tenant', { confirmation: 'shop' });
     await page.read(TENANTS, 'No tenants.');
+    await page.click('.notice button', 'Undo');
+    await page.read('dialog', 'etcdctl tenant add-user --read-only shop guest');
+    await page.click('dialog button', 'Close');
     assert.equal((await client.call('tenant/list')).tenants, undefined);
   },
 };

@@ -3,48 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Code } from '../../src/base/errors.js';
-import { type Client, put } from '../../src/client/client.js';
-import { ClientCluster, ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
+import { put } from '../../src/client/client.js';
+import { ClientCluster } from '../../src/sim/client-cluster.js';
 import { proxyClient, scenario, times } from './client-scenario.js';
-
-const EXHAUSTED = { code: Code.resourceExhausted };
-const DENIED = { code: Code.permissionDenied };
-const ALL = { prefix: '' };
-
-function connect(cluster: ClientCluster, user: string, endpoints = cluster.leader().endpoint) {
-  const account = user === 'root' ? ROOT_ACCOUNT : { user, password: user };
-  return cluster.newClient(`${user} at ${endpoints}`, { account, endpoints });
-}
-
-/** The tenants a and b, each with a user of its name. `limits` are those of a. */
-async function setUp(cluster: ClientCluster, admin: Client, limits = {}) {
-  for (const name of ['a', 'b']) {
-    await admin.rpc.auth.userAdd({ name, password: name });
-    await admin.rpc.tenant.tenantAdd({ name, ...(name === 'a' && limits) });
-    await admin.rpc.tenant.tenantAddUser({ name, user: name });
-  }
-  await cluster.enableAuth(admin);
-  const [root, a, b] = ['root', 'a', 'b'].map((user) => connect(cluster, user));
-  const { tenant } = root.rpc;
-  const info = async () => (await tenant.tenantGet({ name: 'a' })).tenant ?? assert.fail();
-  return { root, a, b, tenant, info };
-}
-
-async function admitted(count: number, run: (i: number) => Promise<unknown>): Promise<number> {
-  const results = await times(count, (i) =>
-    run(i).then(
-      () => true,
-      (error) => assert.equal(error.code, Code.resourceExhausted, error.message),
-    ),
-  );
-  return results.filter(Boolean).length;
-}
-
-async function openWatch(client: Client, key: string) {
-  const stream = client.rpc.watch.watch({ createRequest: { key } as never });
-  assert.equal((await stream.next()).value?.canceled, false);
-  return async () => String(Buffer.from((await stream.next()).value?.events[0].kv?.value ?? []));
-}
+import { ALL, admitted, connect, DENIED, EXHAUSTED, openWatch, setUp } from './tenant-scenario.js';
 
 scenario(
   'concurrent writes through one member fill the quota exactly',
@@ -107,7 +69,8 @@ scenario('the rate limit spares other tenants, renewals and watches', 1, async (
     count += await admitted(10, () => a.kv.get('k'));
     await Promise.all([times(3, () => b.kv.get('k')), cluster.sleep(100)]);
   }
-  assert.ok(count >= 55 && count <= 60, `${count} requests in 5 s`);
+  const allowed = 10 + (cluster.nowMs - startMs) / 100;
+  assert.ok(count >= allowed - 5 && count <= allowed, `${count} requests of ${allowed}`);
   await times(20, () => openWatch(a, 'k'));
   assert.ok(cluster.nowMs > startMs + 6500, 'new watchers are delayed');
   assert.equal(session.signal.aborted, false);
@@ -158,7 +121,8 @@ scenario('a client that retries rejections at once is slowed down', 1, async (cl
   const { a } = await setUp(cluster, admin, { maxRps: 1 });
   await a.kv.get('k');
   const startMs = cluster.nowMs;
-  for (let i = 0; i < 20; i++) await assert.rejects(a.kv.put('k', 'v'), /max-rps/);
+  for (let i = 0; i < 20; i++)
+    await assert.rejects(a.kv.put('k', 'v', { timeoutMs: 500 }), /max-rps/);
   assert.ok(cluster.nowMs - startMs >= 200, `${cluster.nowMs - startMs} ms`);
 });
 
@@ -167,10 +131,39 @@ scenario('a rate limit says when to retry, also through the proxy', 1, async (cl
   const { a } = await setUp(cluster, admin, { maxRps: 2 });
   for (const { kv } of [a, connect(cluster, 'a', 'proxy:2379')]) {
     await assert.rejects(
-      times(5, () => kv.put('k', 'v')),
+      times(20, () => kv.put('k', 'v')),
       { retryAfterMs: 500 },
     );
   }
+});
+
+scenario('a burst over the rate limit is slowed, within bounds', 1, async (cluster, admin) => {
+  const { a, tenant } = await setUp(cluster, admin, { maxRps: 50 });
+  const clients = [a, connect(cluster, 'a')];
+  for (const { kv } of clients) await kv.get('k');
+  const burst = async (count, timeoutMs) => {
+    await cluster.sleep(2000);
+    const startMs = cluster.nowMs;
+    const served = await admitted(count, (i) => clients[i % 2].kv.put('k', 'v', { timeoutMs }));
+    return [Math.round(served / 10) * 10, Math.round((cluster.nowMs - startMs) / 1000)];
+  };
+  assert.deepEqual(await burst(200, 60_000), [200, 3]);
+  assert.deepEqual(await burst(400, 60_000), [300, 5]);
+  assert.deepEqual(await burst(400, 2000), [100, 1]);
+  await tenant.tenantUpdate({ name: 'a', maxRps: 250 });
+  assert.deepEqual(await burst(1400, 60_000), [1250, 4]);
+});
+
+scenario('sustained excess is rejected, until the client slows down', 1, async (cluster, admin) => {
+  const { a } = await setUp(cluster, admin, { maxRps: 5 });
+  const puts = (count) => admitted(count, () => a.kv.put('k', 'v'));
+  const startMs = cluster.nowMs;
+  while ((await puts(2)) === 2);
+  assert.equal(Math.round((cluster.nowMs - startMs) / 1000), 30);
+  await cluster.sleep(500);
+  assert.equal(await puts(10), 2);
+  await cluster.sleep(1000);
+  assert.equal(await puts(10), 10);
 });
 
 scenario('a burst within the rate limit is paced', 1, async (cluster, admin) => {

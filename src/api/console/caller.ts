@@ -90,6 +90,8 @@ export function sessionOf(server: ConsoleServer, identity: Identity): SessionMes
   };
   const tenant = tenants.ofUser(user);
   if (isEtcdError(tenant)) return { ...session, permissions: [] };
+  if (tenant && tenants.isReader(tenant, user))
+    return { ...session, tenant: tenant.name, permissions: [{ ...ALL_KEYS, permType: 'READ' }] };
   if (isRoot || tenant) return { ...session, tenant: tenant?.name, permissions: [ALL_KEYS] };
   const permissions = roles
     .flatMap((role) => orNone(auth.permissionsOf(role)))

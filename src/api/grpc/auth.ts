@@ -51,13 +51,14 @@ export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
     <Request>(
       kind: number,
       validate: (tenants: Tenants, request: Request) => EtcdError | undefined,
+      run: Handler<Request> = (call, _request, bytes) => propose(server, call, kind, bytes),
     ): Handler<Request> =>
     (call, request, bytes) => {
-      if (server.state.tenants.all().length === 0) return propose(server, call, kind, bytes);
+      if (server.state.tenants.count === 0) return run(call, request, bytes);
       server.read((error) => {
         const refusal =
           error ?? callerRefusal(server, call, 'root') ?? validate(server.state.tenants, request);
-        if (refusal === undefined) propose(server, call, kind, bytes);
+        if (refusal === undefined) run(call, request, bytes);
         else call.fail(refusal);
       });
     };
@@ -71,13 +72,19 @@ export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
     'Auth.UserRevokeRole': plain(RequestKind.authUserRevokeRole),
     'Auth.RoleGet': plain(RequestKind.authRoleGet),
     'Auth.RoleList': plain(RequestKind.authRoleList),
-    'Auth.RoleGrantPermission': (call, { name: role, perm: permission }, bytes) => {
-      const done: Answer = (outcome) => reply(server, call, outcome);
-      if (permission === undefined)
-        propose(server, call, RequestKind.authRoleGrantPermission, bytes);
-      else grantPermission(server, call, { role, permission, bytes }, done);
-    },
-    'Auth.RoleRevokePermission': plain(RequestKind.authRoleRevokePermission),
+    'Auth.RoleGrantPermission': guarded(
+      RequestKind.authRoleGrantPermission,
+      (tenants, { name, perm }) => tenants.validatePermission(name, perm),
+      (call, { name: role, perm: permission }, bytes) => {
+        const done: Answer = (outcome) => reply(server, call, outcome);
+        if (permission === undefined)
+          propose(server, call, RequestKind.authRoleGrantPermission, bytes);
+        else grantPermission(server, call, { role, permission, bytes }, done);
+      },
+    ),
+    'Auth.RoleRevokePermission': guarded(RequestKind.authRoleRevokePermission, (tenants, request) =>
+      tenants.validatePermission(request.role, request),
+    ),
     'Auth.AuthDisable': guarded(RequestKind.authDisable, (tenants) =>
       tenants.validateAuthDisable(),
     ),

@@ -275,6 +275,12 @@ const RULES = {
   'Tenant.TenantDelete': { access: 'root', backpressure: 'none', audit: ['name'] },
   'Tenant.TenantAddUser': { access: 'root', backpressure: 'wait', audit: ['name', 'user'] },
   'Tenant.TenantRemoveUser': { access: 'root', backpressure: 'none', audit: ['name', 'user'] },
+  'Tenant.TenantAddReader': { access: 'root', backpressure: 'wait', audit: ['name', 'user'] },
+  'Tenant.TenantRestore': {
+    access: 'root',
+    backpressure: 'wait',
+    audit: ['name', 'max_bytes', 'max_keys', 'max_rps', 'tenant_id'],
+  },
 
   'Sasl.Mechanisms': { access: 'nothing', backpressure: 'none', audit: [] },
   'Sasl.Step': { access: 'nothing', backpressure: 'none', audit: ['mechanism'] },

@@ -3,10 +3,12 @@
 // A sequence can be interrupted anywhere, so its order keeps every intermediate state safe:
 // - add grants access to the data last, after the limits;
 // - update records a new limit before it removes the old one;
+// - a user gets its new role before it loses the old one;
 // - delete withdraws write access first and removes the role last, so it can be repeated.
 
 import {
   dataPrefixOf,
+  idText,
   isTenantName,
   LIMIT_NAMES,
   LIMITS,
@@ -17,6 +19,7 @@ import {
   TENANTS_PREFIX,
   type Tenant,
 } from '../../auth/tenants.js';
+import { fail } from '../../base/assert.js';
 import { concatBytes } from '../../base/bytes.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
 import type { ServerCall } from '../../rpc/server-call.js';
@@ -31,18 +34,25 @@ import type { Handler, Handlers } from '../grpc/handlers.js';
 import { withHeader } from '../grpc/headers.js';
 import type { WriteServer } from '../server-views.js';
 import { randomId } from './leases.js';
+import {
+  addRoleEntry,
+  deleteRoleEntry,
+  type Entry,
+  grantEntry,
+  revokeEntry,
+} from './role-entries.js';
 
 /** Concurrent lease revocations while a tenant is deleted. */
 const TENANT_REVOKES_AT_ONCE = 128;
 
-interface Entry {
-  readonly kind: number;
-  readonly bytes: Uint8Array;
-}
-
 const INVALID_NAME = etcdError(
   Code.invalidArgument,
   'etcdserver: a tenant name must have 1 to 63 letters, digits, ".", "_" or "-", and start with a letter or digit',
+);
+
+const INVALID_ID = etcdError(
+  Code.invalidArgument,
+  "etcdserver: a tenant ID must be the 16 hexadecimal digits in the tenant's prefix",
 );
 
 export function tenantHandlers(server: WriteServer): Handlers<'Tenant'> {
@@ -64,7 +74,9 @@ export function tenantHandlers(server: WriteServer): Handlers<'Tenant'> {
     'Tenant.TenantGet': handler((op, { name }) => op.get(name)),
     'Tenant.TenantList': handler((op) => op.list()),
     'Tenant.TenantDelete': handler((op, { name }) => op.delete(name)),
-    'Tenant.TenantAddUser': handler((op, request) => op.addUser(request)),
+    'Tenant.TenantAddUser': handler((op, request) => op.addUser(request, 'role')),
+    'Tenant.TenantAddReader': handler((op, request) => op.addUser(request, 'readerRole')),
+    'Tenant.TenantRestore': handler((op, request) => op.restore(request)),
     'Tenant.TenantRemoveUser': handler((op, request) => op.removeUser(request)),
   };
 }
@@ -82,21 +94,31 @@ class Operation {
   add(request: api.TenantLimitsRequest): EtcdError | undefined {
     const { name } = request;
     if (!isTenantName(name)) return INVALID_NAME;
-    const limits = this.limitEntries(request, []);
-    if (isEtcdError(limits)) return limits;
     const existing = this.server.state.tenants.find(name);
-    if (existing !== undefined) {
-      const exists = etcdError(Code.alreadyExists, `etcdserver: tenant ${name} already exists`);
-      return validateActive(existing) ?? exists;
-    }
-    const role = TENANTS_PREFIX + name;
-    const data = rangeUnder(dataPrefixOf(name, randomId(this.server.host)));
-    this.change(name, [
-      { kind: RequestKind.authRoleAdd, bytes: pb.encodeAuthRoleAddRequest({ name: role }) },
-      ...limits,
-      grantEntry(role, { permType: PermissionType.readwrite, ...data }),
-    ]);
-    return undefined;
+    if (existing === undefined)
+      return this.activate(request, randomId(this.server.host), undefined);
+    const exists = etcdError(Code.alreadyExists, `etcdserver: tenant ${name} already exists`);
+    return validateActive(existing) ?? exists;
+  }
+
+  /** It can be repeated, and also ends the status `incomplete` or `deleting`. */
+  restore(request: api.TenantRestoreRequest): EtcdError | undefined {
+    const { name, tenantId } = request;
+    const { tenants } = this.server.state;
+    if (!isTenantName(name)) return INVALID_NAME;
+    const id = /^[0-7][0-9a-f]{15}$/.test(tenantId) ? BigInt(`0x${tenantId}`) : 0n;
+    if (id === 0n) return INVALID_ID;
+    // Their lease IDs would collide.
+    const twin = tenants.all().find((other) => other.id === id && other.name !== name);
+    if (twin !== undefined) return precondition(`tenant ${twin.name} has the ID ${tenantId}`);
+    const existing = tenants.find(name);
+    if (existing === undefined || existing.id === id || existing.status === 'incomplete')
+      return this.activate(request, id, existing);
+    const advice = `if you do not need its keys, first run "etcdctl tenant delete ${name}"`;
+    return etcdError(
+      Code.alreadyExists,
+      `etcdserver: tenant ${name} already exists with the ID ${idText(existing.id)}; ${advice}`,
+    );
   }
 
   update(request: api.TenantLimitsRequest): EtcdError | undefined {
@@ -127,51 +149,102 @@ class Operation {
   delete(name: string): EtcdError | undefined {
     const tenant = this.find(name);
     if (isEtcdError(tenant)) return tenant;
-    const { role } = tenant;
-    const data = rangeUnder(tenant.dataPrefix);
-    const deletion = pb.encodeDeleteRangeRequest(pb.newDeleteRangeRequest(data));
-    const removal = pb.encodeAuthRoleDeleteRequest({ role });
-    const removeRole = (): void => {
-      // A concurrent call may have finished first, and the name may be in use again.
-      const isSame = this.server.state.tenants.find(name)?.id === tenant.id;
-      this.change(name, isSame ? [{ kind: RequestKind.authRoleDelete, bytes: removal }] : []);
-    };
-    this.propose([grantEntry(role, { permType: PermissionType.read, ...data })], () =>
-      this.revokeLeases(rangeUnder(tenant.leasePrefix), () =>
-        this.propose([{ kind: RequestKind.deleteRange, bytes: deletion }], removeRole),
-      ),
+    const reading = { permType: PermissionType.read, ...rangeUnder(tenant.dataPrefix) };
+    // The withdrawal outdates a JWT, whose client then logs in and repeats the call.
+    const withdrawal = tenant.status === 'deleting' ? [] : [grantEntry(tenant.role, reading)];
+    this.propose(withdrawal, () =>
+      this.revokeLeases(rangeUnder(tenant.leasePrefix), () => this.finishDeletion(tenant)),
     );
     return undefined;
   }
 
-  addUser({ name, user }: api.TenantUserRequest): EtcdError | undefined {
+  addUser(
+    { name, user }: api.TenantUserRequest,
+    access: 'role' | 'readerRole',
+  ): EtcdError | undefined {
     const tenant = this.find(name);
     if (isEtcdError(tenant)) return tenant;
     const roles = validateActive(tenant) ?? this.server.state.auth.rolesOf(user);
     if (isEtcdError(roles)) return roles;
     if (user === 'root') return precondition('the root user cannot belong to a tenant');
     // Another role would give access outside the tenant through a Go etcd member.
-    const other = roles.find((role) => role !== tenant.role);
+    const other = roles.find((role) => role !== tenant.role && role !== tenant.readerRole);
     if (other !== undefined) {
-      const conflict = other.startsWith(TENANTS_PREFIX)
-        ? `belongs to tenant ${JSON.stringify(other.slice(TENANTS_PREFIX.length))}; remove it there`
-        : `has the role ${JSON.stringify(other)}; revoke it`;
+      const current = this.server.state.tenants.ofRole(other);
+      const conflict =
+        current !== undefined
+          ? `belongs to tenant ${JSON.stringify(current.name)}; remove it there`
+          : `has the role ${JSON.stringify(other)}; revoke it`;
       return precondition(`user ${JSON.stringify(user)} ${conflict} first`);
     }
-    const bytes = pb.encodeAuthUserGrantRoleRequest({ user, role: tenant.role });
-    this.change(name, [{ kind: RequestKind.authUserGrantRole, bytes }]);
+    const role = tenant[access];
+    const reading = { permType: PermissionType.read, ...rangeUnder(tenant.dataPrefix) };
+    const definition = [
+      { ...addRoleEntry(role), ignores: Errors.roleAlreadyExist },
+      grantEntry(role, reading),
+    ];
+    this.change(name, [
+      ...(access === 'readerRole' ? definition : []),
+      {
+        kind: RequestKind.authUserGrantRole,
+        bytes: pb.encodeAuthUserGrantRoleRequest({ user, role }),
+      },
+      ...roles.filter((one) => one !== role).map((one) => revokeEntry(user, one)),
+    ]);
     return undefined;
   }
 
   removeUser({ name, user }: api.TenantUserRequest): EtcdError | undefined {
     const tenant = this.find(name);
     if (isEtcdError(tenant)) return tenant;
-    if (!this.server.state.auth.hasRole(user, tenant.role)) {
+    const roles = this.server.state.tenants.rolesIn(tenant, user);
+    if (roles.length === 0) {
       return precondition(`user ${JSON.stringify(user)} does not belong to tenant ${name}`);
     }
-    const bytes = pb.encodeAuthUserRevokeRoleRequest({ name: user, role: tenant.role });
-    this.change(name, [{ kind: RequestKind.authUserRevokeRole, bytes }]);
+    this.change(
+      name,
+      roles.map((role) => revokeEntry(user, role)),
+    );
     return undefined;
+  }
+
+  private activate(
+    request: api.TenantLimitsRequest,
+    id: bigint,
+    existing: Tenant | undefined,
+  ): EtcdError | undefined {
+    const { name } = request;
+    const limits = this.limitEntries(request, existing?.permissions ?? []);
+    if (isEtcdError(limits)) return limits;
+    const role = TENANTS_PREFIX + name;
+    const data = rangeUnder(dataPrefixOf(name, id));
+    this.change(name, [
+      ...(existing === undefined ? [addRoleEntry(role)] : []),
+      ...limits,
+      grantEntry(role, { permType: PermissionType.readwrite, ...data }),
+    ]);
+    return undefined;
+  }
+
+  private finishDeletion(tenant: Tenant): void {
+    const { server, call } = this;
+    const current = (): Tenant | undefined => server.state.tenants.ofRole(tenant.readerRole);
+    if (current()?.status === 'active') {
+      call.fail(precondition(`tenant ${tenant.name} was added again during its deletion`));
+      return;
+    }
+    const deletion = pb.newDeleteRangeRequest(rangeUnder(tenant.dataPrefix));
+    const bytes = pb.encodeDeleteRangeRequest(deletion);
+    writeFor(server, call, { kind: RequestKind.deleteRange, bytes }, (outcome) => {
+      if (isEtcdError(outcome)) return call.fail(outcome);
+      if (outcome.kind !== 'delete-range') fail('a deletion must return its result');
+      const lastRevision = outcome.deleted > 0 ? outcome.revision - 1 : -1;
+      // A concurrent call may have finished first, and the name may be in use again.
+      const roles = current()?.status === 'deleting' ? [tenant.readerRole, tenant.role] : [];
+      this.propose(roles.map(deleteRoleEntry), () =>
+        this.respond(api.encodeTenantResponse(api.newTenantResponse({ lastRevision }))),
+      );
+    });
   }
 
   private find(name: string): Tenant | EtcdError {
@@ -199,7 +272,11 @@ class Operation {
         entries.push(grantEntry(role, limitPermission(name, limit, { serial, value })));
       for (const { key, rangeEnd } of limitRecords({ name, permissions }, limit)) {
         const bytes = pb.encodeAuthRoleRevokePermissionRequest({ role, key, rangeEnd });
-        entries.push({ kind: RequestKind.authRoleRevokePermission, bytes });
+        entries.push({
+          kind: RequestKind.authRoleRevokePermission,
+          bytes,
+          ignores: Errors.permissionNotGranted,
+        });
       }
     }
     return entries;
@@ -215,10 +292,13 @@ class Operation {
       if (pendingCount === 0) done();
       for (const { lease } of kvs) {
         const bytes = pb.encodeLeaseRevokeRequest({ id: lease });
-        this.propose([{ kind: RequestKind.leaseRevoke, bytes }], () => {
-          if (--pendingCount > 0) return;
-          this.revokeLeases({ ...range, key: `${kvs[kvs.length - 1].key}\0` }, done);
-        });
+        this.propose(
+          [{ kind: RequestKind.leaseRevoke, bytes, ignores: Errors.leaseNotFound }],
+          () => {
+            if (--pendingCount > 0) return;
+            this.revokeLeases({ ...range, key: `${kvs[kvs.length - 1].key}\0` }, done);
+          },
+        );
       }
     });
     endWithCall(this.call, work);
@@ -228,28 +308,29 @@ class Operation {
     this.propose(entries, () => this.respondWith(this.server.state.tenants.find(name)));
   }
 
-  /** One after the other. The first error ends the call, unless its target is already gone. */
+  /** One after the other. The first error ends the call. */
   private propose([entry, ...rest]: readonly Entry[], done: () => void): void {
     if (entry === undefined) {
       done();
       return;
     }
     writeFor(this.server, this.call, entry, (outcome) => {
-      const isGone = outcome === Errors.leaseNotFound || outcome === Errors.permissionNotGranted;
-      if (isEtcdError(outcome) && !isGone) this.call.fail(outcome);
+      if (isEtcdError(outcome) && outcome !== entry.ignores) this.call.fail(outcome);
       else this.propose(rest, done);
     });
   }
 
   private infoOf(tenant: Tenant, usage?: Usage): api.TenantInfo {
     const { name, status, keyPrefix: prefix, maxBytes, maxKeys, maxRps } = tenant;
-    const users = this.server.state.tenants.usersOf(tenant);
-    return { name, status, prefix, maxBytes, maxKeys, maxRps, users, usage };
+    const { tenants } = this.server.state;
+    const users = tenants.usersOf(tenant);
+    const readers = users.filter((user) => tenants.isReader(tenant, user));
+    return { name, status, prefix, maxBytes, maxKeys, maxRps, users, readers, usage };
   }
 
   private respondWith(tenant: Tenant | undefined, usage?: Usage): void {
     const info = tenant && this.infoOf(tenant, usage);
-    this.respond(api.encodeTenantResponse({ header: undefined, tenant: info }));
+    this.respond(api.encodeTenantResponse(api.newTenantResponse({ tenant: info })));
   }
 
   private respond(body: Uint8Array): void {
@@ -258,12 +339,11 @@ class Operation {
   }
 }
 
-function grantEntry(role: string, perm: Permission): Entry {
-  const bytes = pb.encodeAuthRoleGrantPermissionRequest({ name: role, perm });
-  return { kind: RequestKind.authRoleGrantPermission, bytes };
-}
-
-function validateActive({ name, status }: Tenant): EtcdError | undefined {
+function validateActive({ name, status, id }: Tenant): EtcdError | undefined {
   if (status === 'active') return undefined;
-  return precondition(`tenant ${name} has status ${status}; delete it, then add it again`);
+  const advice =
+    id === 0n
+      ? 'delete it, then add it again'
+      : `"etcdctl tenant add ${name} --id ${idText(id)}" makes it active again, and "etcdctl tenant delete ${name}" deletes its keys`;
+  return precondition(`tenant ${name} has status ${status}; ${advice}`);
 }

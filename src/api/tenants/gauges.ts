@@ -1,8 +1,8 @@
-// The usage and limits of tenants as metrics, read at each scrape.
+// The usage, limits and refusals of tenants as metrics, read at each scrape.
 
-import type { MemberView } from '../server-views.js';
+import type { MetricsView } from '../server-views.js';
 
-export function sampleTenants(server: MemberView): void {
+export function sampleTenants(server: MetricsView): void {
   const { registry } = server.metrics;
   const labels = ['resource', 'tenant'];
   const usageHelp = 'The live bytes, keys and leases of a tenant.';
@@ -14,6 +14,20 @@ export function sampleTenants(server: MemberView): void {
       }
     }
   });
+  const refusedHelp =
+    "1 while a tenant's writes are refused for lack of database space. The reason is history or database.";
+  registry.sampledGauges(
+    'etcd_tenant_writes_refused',
+    refusedHelp,
+    ['reason', 'tenant'],
+    (family) => {
+      for (const tenant of server.state.tenants.all()) {
+        const shortage = server.housekeeping.tenantSpace.shortageOf(tenant);
+        for (const reason of ['database', 'history'])
+          family.of(reason, tenant.name).value = Number(reason === shortage);
+      }
+    },
+  );
   const limitHelp = 'The limits of a tenant on bytes, keys and rps. Absent if unlimited.';
   registry.sampledGauges('etcd_tenant_limit', limitHelp, labels, (family) => {
     for (const {

@@ -84,9 +84,23 @@ function resolve(scope: Scope, id: LeaseId, done: (stored: LeaseId | EtcdError) 
   hideForeignLeases(scope, [reference], (error) => done(error ?? reference.lease));
 }
 
+/** etcd needs no permission for a grant, so a read-only user is denied here. */
 function grant(scope: Scope, bytes: Uint8Array): void {
-  const { server, call, tenant, quota } = scope;
+  const { server, call, tenant, username } = scope;
   const request = pb.decodeLeaseGrantRequest(bytes);
+  const isDenied = (): boolean => server.state.tenants.isReader(tenant, username);
+  if (!isDenied()) admitGrant(scope, request);
+  else {
+    // The user may have just got write access through another member.
+    server.read((error) => {
+      if (error !== undefined || isDenied()) call.fail(error ?? Errors.permissionDenied);
+      else admitGrant(scope, request);
+    });
+  }
+}
+
+function admitGrant(scope: Scope, request: pb.LeaseGrantRequest): void {
+  const { server, call, tenant, quota } = scope;
   const id = request.id === 0n ? randomId(server.host) : request.id;
   const lease = translateLease(tenant, id);
   const owner = pb.newPutRequest({ key: ownerKey(tenant, lease), lease });

@@ -7,14 +7,13 @@
 // therefore never exceed the quota, and are never rejected while there is space.
 //
 // Each write also adds a version to the database, even if the tenant's usage stays the same. That
-// size is reserved in the same way (backend-space.ts).
+// size is reserved in the same way (server/maintenance/tenant-space).
 
 import { LIMIT_NAMES, type Tenant } from '../../auth/tenants.js';
 import {
   Code,
   Errors,
   type EtcdError,
-  etcdError,
   rejectionError,
   type StatusCode,
 } from '../../base/errors.js';
@@ -22,6 +21,8 @@ import { TENANT_BATCH_MS } from '../../base/limits.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { ServerCall } from '../../rpc/server-call.js';
+import type { TenantSpace } from '../../server/maintenance/tenant-space.js';
+import type { Shortage } from '../../server/reclaim/tenant-rules.js';
 import { LEASE_COST_BYTES, putCostBytes } from '../../server/state/quota.js';
 import {
   addUsage,
@@ -32,7 +33,6 @@ import {
 } from '../../server/state/tenant-usage.js';
 import { newRangeRequest, type PutRequest, type RequestOp } from '../../wire/gen/etcdserverpb.js';
 import type { ApiServer } from '../server-views.js';
-import type { BackendSpace } from './backend-space.js';
 
 /** Writes of one tenant that wait for a quota decision. */
 const TENANT_WRITES_WAITING_MAX = 2048;
@@ -55,14 +55,9 @@ export const UNKNOWN_OUTCOMES: readonly StatusCode[] = [
   Code.unavailable,
 ];
 
-const BACKEND_FULL = etcdError(
-  Code.resourceExhausted,
-  'etcdserver: the database is too full for tenant writes; root must compact and defragment it',
-);
-
 export class Quota {
   private readonly server: ApiServer;
-  private readonly backend: BackendSpace;
+  private readonly backend: TenantSpace;
   private reserved = NO_USAGE;
   /** The largest value among the writes in flight, which a put with `ignore_value` may copy. */
   private valueBytesMax = 0;
@@ -71,9 +66,9 @@ export class Quota {
   private readonly waiting: Write[] = [];
   private isDrainDue = false;
 
-  constructor(server: ApiServer, backend: BackendSpace) {
+  constructor(server: ApiServer) {
     this.server = server;
-    this.backend = backend;
+    this.backend = server.housekeeping.tenantSpace;
   }
 
   /** Calls `run`, now or later, or fails the call. */
@@ -91,10 +86,15 @@ export class Quota {
     const latest = tenants.find(write.tenant.name);
     const tenant = latest?.id === write.tenant.id ? latest : write.tenant;
     const storedBytes = this.storedBytesOf(write.operation);
-    const fits = this.backend.fits(storedBytes);
-    if (fits === 'no') this.reject(write, BACKEND_FULL);
-    if (fits === 'later') this.retryLater();
-    if (fits !== 'yes') return fits === 'no';
+    const verdict = this.backend.decide(tenant, storedBytes);
+    if (verdict === 'later') {
+      this.retryLater();
+      return false;
+    }
+    if (verdict !== 'fits') {
+      this.reject(write, verdict, shortageError(tenant, verdict));
+      return true;
+    }
     if (tenant.maxBytes === 0 && tenant.maxKeys === 0) {
       write.run(this.reserve(write.operation, NO_USAGE, storedBytes));
       return true;
@@ -110,7 +110,7 @@ export class Quota {
     if (excess === undefined) {
       if (excessOf(tenant, addUsage(usage, this.reserved), growth) !== undefined) return false;
       write.run(this.reserve(write.operation, costOf(write.operation, sizeOf), storedBytes));
-    } else if (isSynced) this.reject(write, excess);
+    } else if (isSynced) this.reject(write, 'quota', excess);
     else {
       // The client may have freed space, or root raised the limit, through another member.
       this.server.read((error) => {
@@ -184,8 +184,7 @@ export class Quota {
     }
   }
 
-  private reject({ tenant, call }: Write, error: EtcdError): void {
-    const reason = error === BACKEND_FULL ? 'database' : 'quota';
+  private reject({ tenant, call }: Write, reason: Shortage | 'quota', error: EtcdError): void {
     this.server.metrics.tenants.rejected.of(reason, tenant.name).value += 1;
     call.fail(error);
   }
@@ -206,6 +205,15 @@ function costOf(
   const branch = (operations: readonly RequestOp[]): Usage =>
     operations.reduce((sum, operation) => addUsage(sum, costOf(operation, cost)), NO_USAGE);
   return combineUsage(branch(requestTxn.success), branch(requestTxn.failure), Math.max);
+}
+
+function shortageError({ name }: Tenant, shortage: Shortage): EtcdError {
+  const detail =
+    shortage === 'history'
+      ? `: tenant ${name} has used its share of the history; write less, and retry after the next compaction`
+      : '; root must compact it or raise its quota';
+  const message = `etcdserver: the database is too full for tenant writes${detail}`;
+  return rejectionError(Code.resourceExhausted, message, 'tenantQuota');
 }
 
 function excessOf(tenant: Tenant, usage: Usage, growth: Usage): EtcdError | undefined {

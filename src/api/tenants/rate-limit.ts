@@ -3,6 +3,11 @@
 
 import type { Clock } from '../../host/host.js';
 
+/** A burst may wait for tokens for this long after it has emptied the bucket. Beyond it, the excess is sustained. */
+const BURST_MS_MAX = 30_000;
+/** Requests that wait for a token. Each holds a stream and a timer. */
+const WAITING_MAX = 1000;
+
 export class RateLimit {
   private readonly clock: Clock;
   private readonly capacityOf: (perSecond: number) => number;
@@ -10,6 +15,8 @@ export class RateLimit {
   private refilledUs = 0;
   /** The rate since `refilledUs`. */
   private perSecond = 0;
+  /** When the first request found no token, since the bucket was last full. */
+  private burstSinceUs: number | undefined;
 
   /** By default the bucket holds one second of requests. */
   constructor(clock: Clock, capacityOf = (perSecond: number): number => perSecond) {
@@ -18,7 +25,7 @@ export class RateLimit {
   }
 
   /** Takes a token if there is one. */
-  tryTake(perSecond: number): boolean {
+  private tryTake(perSecond: number): boolean {
     if (perSecond === 0) return true;
     this.refill(perSecond);
     if (this.tokens < 1) return false;
@@ -33,10 +40,21 @@ export class RateLimit {
     return Math.ceil((-this.tokens * 1000) / perSecond);
   }
 
+  /** Like `borrow`, but only for a burst. Returns undefined, and takes nothing, beyond its bounds. */
+  borrowWithin(perSecond: number, waitMsMax: number): number | undefined {
+    if (this.tryTake(perSecond)) return 0;
+    this.burstSinceUs ??= this.refilledUs;
+    const isSustained = this.refilledUs - this.burstSinceUs >= 1000 * BURST_MS_MAX;
+    const creditMax = Math.min(WAITING_MAX, (perSecond * waitMsMax) / 1000);
+    return isSustained || 1 - this.tokens > creditMax ? undefined : this.borrow(perSecond);
+  }
+
   private refill(perSecond: number): void {
     const nowUs = this.clock.monotonicUs();
     const earned = ((nowUs - this.refilledUs) * Math.max(this.perSecond, perSecond)) / 1e6;
-    this.tokens = Math.min(this.capacityOf(perSecond), this.tokens + earned);
+    const capacity = this.capacityOf(perSecond);
+    this.tokens = Math.min(capacity, this.tokens + earned);
+    if (this.tokens === capacity) this.burstSinceUs = undefined;
     this.perSecond = perSecond;
     this.refilledUs = nowUs;
   }

@@ -21,7 +21,6 @@ import { Namespace } from '../methods/namespace.js';
 import { type MethodRecord, type MethodsWith, recordOf } from '../methods/records.js';
 import type { MethodName } from '../methods/rules.js';
 import type { ApiServer } from '../server-views.js';
-import { BackendSpace } from './backend-space.js';
 import { KEY_HANDLERS, translated } from './keys.js';
 import { LEASE_HANDLERS, translateLease } from './leases.js';
 import { Quota } from './quota.js';
@@ -34,6 +33,8 @@ const TENANT_BURST_RATE_FACTOR = 2;
 /** The start of a burst is not paced: this many requests, plus those of this many milliseconds. */
 const TENANT_UNPACED_REQUESTS = 16;
 const TENANT_UNPACED_MS = 5;
+/** The longest wait of a request that exceeds the rate limit. */
+const TENANT_WAIT_MS_MAX = 5000;
 
 const CUSTOM_HANDLERS: Partial<Record<MethodName, TenantHandler>> = {
   ...KEY_HANDLERS,
@@ -78,7 +79,6 @@ class Router {
   private readonly server: ApiServer;
   private readonly inProcess: InProcess;
   private readonly budgets: CallBudgets;
-  private readonly backend: BackendSpace;
   /** By data prefix. */
   private readonly accounts = new Map<string, Account>();
 
@@ -86,7 +86,6 @@ class Router {
     this.server = server;
     this.budgets = new CallBudgets(server.options);
     this.inProcess = inProcess;
-    this.backend = new BackendSpace(server);
   }
 
   route(call: ServerCall, route: Route, request: Uint8Array, isSynced = false): void {
@@ -125,9 +124,15 @@ class Router {
     const { maxRps } = tenant;
     const isInner = call.isContinuation === true || this.inProcess.isInner(call);
     if (!isInner) requests.value += 1;
-    if (isInner || record.clientStreaming || record.skipsRateLimit) run();
-    else if (rate.tryTake(maxRps))
-      this.delay(call, pace.borrow(TENANT_BURST_RATE_FACTOR * maxRps), run);
+    if (isInner || record.clientStreaming || record.skipsRateLimit) {
+      run();
+      return;
+    }
+    // A write that misses its deadline has an unknown outcome, so half of the time is left for it.
+    const leftMs = (call.deadlineUs - this.server.host.clock.monotonicUs()) / 1000;
+    const waitMs = rate.borrowWithin(maxRps, Math.min(TENANT_WAIT_MS_MAX, leftMs / 2));
+    if (waitMs !== undefined)
+      this.delay(call, Math.max(waitMs, pace.borrow(TENANT_BURST_RATE_FACTOR * maxRps)), run);
     else {
       overRate.value += 1;
       if (rejected.push(call) === 1) this.rejectSoon(tenant, rejected);
@@ -187,7 +192,7 @@ class Router {
       }
       method.run(new TranslatedCall(call, server.host.timers, inSpace), bytes);
     };
-    const scope = { server, call, record, tenant, space, quota, rate, share, forward };
+    const scope = { server, call, record, tenant, username, space, quota, rate, share, forward };
     guardUnary(() => handler(scope, request))(call, request);
   }
 
@@ -207,7 +212,7 @@ class Router {
     const account = {
       tenant,
       space: new Namespace(tenant.keyPrefix, (id) => translateLease(tenant, id)),
-      quota: new Quota(server, this.backend),
+      quota: new Quota(server),
       share: this.budgets.newShare(server.host.timers),
       rate: new RateLimit(server.host.clock),
       pace: new RateLimit(

@@ -16,6 +16,7 @@ export interface Scope {
   readonly record: MethodRecord;
   /** As defined when the call arrived. */
   readonly tenant: Tenant;
+  readonly username: string;
   readonly space: Namespace;
   readonly quota: Quota;
   readonly rate: RateLimit;

@@ -92,7 +92,8 @@ function fieldsOf(description: MessageDescription, message: object, hexIds: bool
   for (const field of description.fields) {
     const text = fieldJson(field, values[field.property], hexIds);
     // Go's etcdctl has no tenants, so their users need not be printed raw.
-    const isOwn = description === TenantInfoDescription && field.name === 'users';
+    const isOwn =
+      description === TenantInfoDescription && ['users', 'readers'].includes(field.name);
     if (isOwn) fields.users = text && printableJson(values.users);
     else if (field.oneof === undefined) fields[field.name] = text;
     else {

@@ -12,6 +12,7 @@ import type { MaintainedMember } from './maintained-member.js';
 import { RetentionFile } from './retention-file.js';
 import { Scrub, type ScrubPorts } from './scrub.js';
 import { SpaceControl, type SpacePorts } from './space-control.js';
+import { TenantSpace } from './tenant-space.js';
 
 interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
   readonly paths: DataDirPaths;
@@ -26,6 +27,7 @@ export class Housekeeping {
   readonly defragmentations: Defragmentations;
   readonly corruption: CorruptionChecks;
   readonly space: SpaceControl;
+  readonly tenantSpace: TenantSpace;
   private readonly compaction: AutoCompaction | undefined;
   private readonly scrub: Scrub;
 
@@ -49,6 +51,7 @@ export class Housekeeping {
     const { defragmentations, compaction: autoCompaction } = this;
     const spacePorts = { propose, followsGoEtcd, defragmentations, autoCompaction };
     this.space = new SpaceControl(member, spacePorts);
+    this.tenantSpace = new TenantSpace(member, this.space);
     this.corruption = new CorruptionChecks(member, askPeer);
   }
 

@@ -30,14 +30,16 @@ export interface SpacePorts extends Pick<WritePacerPorts, 'propose'> {
 
 export class SpaceControl {
   readonly alarm: SpaceAlarm;
+  /** Infinity without a quota. */
+  readonly quotaBytes: number;
+  /** Undefined without --auto-reclaim, and until the history is measured. */
+  estimate: plans.LiveEstimate | undefined;
   /** Both are undefined without --auto-reclaim. */
   readonly pacer: WritePacer | undefined;
   private readonly report: ReclaimReport | undefined;
   private readonly member: MaintainedMember;
   private readonly ports: SpacePorts;
-  private readonly quotaBytes: number;
   private readonly ages: RevisionAges;
-  private estimate: plans.LiveEstimate | undefined;
   /** Undefined from a defragmentation until the next estimate. */
   private denseOverhead: number | undefined = 1;
   private hasWrite = false;

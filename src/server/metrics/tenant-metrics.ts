@@ -16,7 +16,7 @@ export function tenantMetrics(registry: Registry): TenantMetrics {
     ),
     rejected: registry.counters(
       'etcd_tenant_rejected_total',
-      'Calls rejected by a tenant limit. The reason is rate, quota or database.',
+      'Calls rejected by a tenant limit. The reason is rate, quota, history or database.',
       ['reason', 'tenant'],
     ),
   };

@@ -24,6 +24,8 @@ import { Alarms } from './alarms.js';
 import { Checkpoints } from './checkpoints.js';
 import type { DatabaseCheck } from './database-check.js';
 import type { Resumed } from './open-database.js';
+import { effectiveQuotaBytes } from './quota.js';
+import { TenantHistory } from './tenant-history.js';
 import { TenantUsage } from './tenant-usage.js';
 import { leaseTtlSecondsMin, type MemberOptions } from '../../config/member-options.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
@@ -41,6 +43,7 @@ export interface State {
   readonly auth: AuthStore;
   readonly tenants: Tenants;
   readonly tenantUsage: TenantUsage;
+  readonly tenantHistory: TenantHistory;
   readonly v2: V2Handover;
   readonly checkpoints: Checkpoints | undefined;
   readonly check: DatabaseCheck | undefined;
@@ -133,6 +136,8 @@ export class StateBuilding {
     auth.begin();
     const alarms = new Alarms(backend);
     const tenants = new Tenants(auth);
+    const quotaBytes = effectiveQuotaBytes(member.quotaBackendBytes) ?? Infinity;
+    const tenantHistory = new TenantHistory({ store, tenants, clock: host.clock, quotaBytes });
     checkpoints?.start();
     const database = { backend, index: records.index };
     const v2 = new V2Handover(
@@ -140,7 +145,7 @@ export class StateBuilding {
       this.options.v2Store,
     );
     const parts = { v2, membership, lessor, store, alarms, auth, tenants, tenantUsage };
-    return { backend, ...parts, checkpoints, check };
+    return { backend, ...parts, tenantHistory, checkpoints, check };
   }
 
   /**

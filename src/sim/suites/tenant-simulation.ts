@@ -4,11 +4,13 @@
 // - a tenant reads only what its own users wrote, and a move takes effect once it is acknowledged;
 // - increments return distinct values in real-time order, and each is applied at most once;
 // - every member's usage equals the tenant's data, and quotas are exceeded only within their bound.
+// Afterwards, one tenant misbehaves beside a quiet one (noisy-tenant.ts).
 
 import { latin1 } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import { type Client, EtcdError } from '../../client/client.js';
 import { ClientCluster, MEMBER_FAULTS, ROOT_ACCOUNT } from '../client-cluster.js';
+import { runNoisyTenant, SMALL_BUDGETS } from './noisy-tenant.js';
 import type { SessionSimulationOptions } from './session-simulation.js';
 import type { SimulationResult } from '../simulation.js';
 import { violation } from '../violation.js';
@@ -45,7 +47,12 @@ class TenantSimulation {
 
   private async script(): Promise<void> {
     const { cluster } = this;
-    cluster.memberOptions = { snapshotCount: 40, snapshotCatchupEntries: 10 };
+    cluster.memberOptions = {
+      ...SMALL_BUDGETS,
+      autoReclaim: this.below(2) === 0,
+      snapshotCount: 40,
+      snapshotCatchupEntries: 10,
+    };
     await cluster.start(MEMBERS);
     const admin = cluster.newClient('admin');
     for (const name of [...TENANTS, 'mover'])
@@ -69,6 +76,7 @@ class TenantSimulation {
     ]);
     await cluster.sleep(8000);
     for (const [i, name] of TENANTS.entries()) await this.checkTenant(name, counters[i]);
+    await runNoisyTenant(cluster, (user, member) => this.connect(user, member));
   }
 
   private connect(user: string, member: number): Client {

@@ -986,6 +986,201 @@ export const TenantLimitsRequestDescription: DescriptionOf<TenantLimitsRequest> 
   ],
 });
 
+export interface TenantRestoreRequest {
+  name: string;
+  maxBytes: number;
+  maxKeys: number;
+  maxRps: number;
+  tenantId: string;
+}
+
+export function newTenantRestoreRequest(init?: Partial<TenantRestoreRequest>): TenantRestoreRequest {
+  if (init === undefined) {
+    return {
+      name: '',
+      maxBytes: 0,
+      maxKeys: 0,
+      maxRps: 0,
+      tenantId: '',
+    };
+  }
+  return {
+    name: init.name ?? '',
+    maxBytes: init.maxBytes ?? 0,
+    maxKeys: init.maxKeys ?? 0,
+    maxRps: init.maxRps ?? 0,
+    tenantId: init.tenantId ?? '',
+  };
+}
+
+export function sizeTenantRestoreRequest(m: TenantRestoreRequest): number {
+  let n = 0;
+  if (m.name.length !== 0) n += 1 + sizeBlock(sizeText(m.name));
+  if (m.maxBytes !== 0) n += 1 + sizeVarint(m.maxBytes);
+  if (m.maxKeys !== 0) n += 1 + sizeVarint(m.maxKeys);
+  if (m.maxRps !== 0) n += 1 + sizeVarint(m.maxRps);
+  if (m.tenantId.length !== 0) n += 1 + sizeBlock(sizeText(m.tenantId));
+  return n;
+}
+
+export function prependTenantRestoreRequest(m: TenantRestoreRequest, w: Writer): void {
+  if (m.tenantId.length !== 0) {
+    w.text(m.tenantId);
+    w.byte(42);
+  }
+  if (m.maxRps !== 0) {
+    w.varint(m.maxRps);
+    w.byte(32);
+  }
+  if (m.maxKeys !== 0) {
+    w.varint(m.maxKeys);
+    w.byte(24);
+  }
+  if (m.maxBytes !== 0) {
+    w.varint(m.maxBytes);
+    w.byte(16);
+  }
+  if (m.name.length !== 0) {
+    w.text(m.name);
+    w.byte(10);
+  }
+}
+
+export function encodeTenantRestoreRequest(m: TenantRestoreRequest, arena?: Arena): Uint8Array {
+  const w = writerOf(sizeTenantRestoreRequest(m), arena);
+  prependTenantRestoreRequest(m, w);
+  return written(w);
+}
+
+export function writeTenantRestoreRequest(m: TenantRestoreRequest, w: Writer): void {
+  const end = w.at + sizeTenantRestoreRequest(m);
+  w.at = end;
+  prependTenantRestoreRequest(m, w);
+  w.at = end;
+}
+
+export function decodeTenantRestoreRequest(bytes: Uint8Array): TenantRestoreRequest {
+  const m = newTenantRestoreRequest();
+  mergeTenantRestoreRequest(m, new Reader(bytes));
+  return m;
+}
+
+export function mergeTenantRestoreRequest(m: TenantRestoreRequest, r: Reader): void {
+  while (r.at < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        m.name = r.text();
+        break;
+      }
+      case 16: {
+        m.maxBytes = r.counter();
+        break;
+      }
+      case 24: {
+        m.maxKeys = r.counter();
+        break;
+      }
+      case 32: {
+        m.maxRps = r.counter();
+        break;
+      }
+      case 42: {
+        m.tenantId = r.text();
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+}
+
+export const TenantRestoreRequestDescription: DescriptionOf<TenantRestoreRequest> = /* @__PURE__ */ describeMessage({
+  name: 'etcdts.v1.TenantRestoreRequest',
+  syntax: 'proto3',
+  since: undefined,
+  create: newTenantRestoreRequest,
+  encode: encodeTenantRestoreRequest,
+  decode: decodeTenantRestoreRequest,
+  fields: () => [
+    {
+      number: 1,
+      name: 'name',
+      jsonName: 'name',
+      property: 'name',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 2,
+      name: 'max_bytes',
+      jsonName: 'maxBytes',
+      property: 'maxBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'max_keys',
+      jsonName: 'maxKeys',
+      property: 'maxKeys',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 4,
+      name: 'max_rps',
+      jsonName: 'maxRps',
+      property: 'maxRps',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'tenant_id',
+      jsonName: 'tenantId',
+      property: 'tenantId',
+      type: 'string',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+  ],
+});
+
 export interface TenantUserRequest {
   name: string;
   user: string;
@@ -1299,6 +1494,7 @@ export interface TenantInfo {
   maxRps: number;
   users: string[];
   usage: TenantUsage | undefined;
+  readers: string[];
 }
 
 export function newTenantInfo(init?: Partial<TenantInfo>): TenantInfo {
@@ -1312,6 +1508,7 @@ export function newTenantInfo(init?: Partial<TenantInfo>): TenantInfo {
       maxRps: 0,
       users: [],
       usage: undefined,
+      readers: [],
     };
   }
   return {
@@ -1323,6 +1520,7 @@ export function newTenantInfo(init?: Partial<TenantInfo>): TenantInfo {
     maxRps: init.maxRps ?? 0,
     users: init.users ?? [],
     usage: init.usage,
+    readers: init.readers ?? [],
   };
 }
 
@@ -1338,10 +1536,17 @@ export function sizeTenantInfo(m: TenantInfo): number {
     n += 1 + sizeBlock(sizeText((m.users[i] as string)));
   }
   if (m.usage !== undefined) n += 1 + sizeBlock(sizeTenantUsage(m.usage));
+  for (let i = 0; i < m.readers.length; i++) {
+    n += 1 + sizeBlock(sizeText((m.readers[i] as string)));
+  }
   return n;
 }
 
 export function prependTenantInfo(m: TenantInfo, w: Writer): void {
+  for (let i = m.readers.length - 1; i >= 0; i--) {
+    w.text(m.readers[i] as string);
+    w.byte(74);
+  }
   if (m.usage !== undefined) {
     const end = w.at;
     prependTenantUsage(m.usage, w);
@@ -1435,6 +1640,10 @@ export function mergeTenantInfo(m: TenantInfo, r: Reader): void {
         m.usage = value;
         mergeTenantUsage(value, r);
         r.close(end);
+        break;
+      }
+      case 74: {
+        m.readers.push(r.text());
         break;
       }
       default:
@@ -1571,12 +1780,28 @@ export const TenantInfoDescription: DescriptionOf<TenantInfo> = /* @__PURE__ */ 
       enumeration: undefined,
       since: undefined,
     },
+    {
+      number: 9,
+      name: 'readers',
+      jsonName: 'readers',
+      property: 'readers',
+      type: 'string',
+      kind: 'plain',
+      repeated: true,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
   ],
 });
 
 export interface TenantResponse {
   header: ResponseHeader | undefined;
   tenant: TenantInfo | undefined;
+  lastRevision: number;
 }
 
 export function newTenantResponse(init?: Partial<TenantResponse>): TenantResponse {
@@ -1584,11 +1809,13 @@ export function newTenantResponse(init?: Partial<TenantResponse>): TenantRespons
     return {
       header: undefined,
       tenant: undefined,
+      lastRevision: 0,
     };
   }
   return {
     header: init.header,
     tenant: init.tenant,
+    lastRevision: init.lastRevision ?? 0,
   };
 }
 
@@ -1596,10 +1823,15 @@ export function sizeTenantResponse(m: TenantResponse): number {
   let n = 0;
   if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
   if (m.tenant !== undefined) n += 1 + sizeBlock(sizeTenantInfo(m.tenant));
+  if (m.lastRevision !== 0) n += 1 + sizeVarint(m.lastRevision);
   return n;
 }
 
 export function prependTenantResponse(m: TenantResponse, w: Writer): void {
+  if (m.lastRevision !== 0) {
+    w.varint(m.lastRevision);
+    w.byte(24);
+  }
   if (m.tenant !== undefined) {
     const end = w.at;
     prependTenantInfo(m.tenant, w);
@@ -1653,6 +1885,10 @@ export function mergeTenantResponse(m: TenantResponse, r: Reader): void {
         r.close(end);
         break;
       }
+      case 24: {
+        m.lastRevision = r.counter();
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -1694,6 +1930,21 @@ export const TenantResponseDescription: DescriptionOf<TenantResponse> = /* @__PU
       presenceBit: 0,
       oneof: undefined,
       message: () => TenantInfoDescription,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'last_revision',
+      jsonName: 'lastRevision',
+      property: 'lastRevision',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
       enumeration: undefined,
       since: undefined,
     },

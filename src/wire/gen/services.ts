@@ -5,7 +5,7 @@
 
 import type { MethodDescription, ServiceDescription } from '../description.js';
 import { AlarmRequestDescription, AlarmResponseDescription, AuthDisableRequestDescription, AuthDisableResponseDescription, AuthEnableRequestDescription, AuthEnableResponseDescription, AuthRoleAddRequestDescription, AuthRoleAddResponseDescription, AuthRoleDeleteRequestDescription, AuthRoleDeleteResponseDescription, AuthRoleGetRequestDescription, AuthRoleGetResponseDescription, AuthRoleGrantPermissionRequestDescription, AuthRoleGrantPermissionResponseDescription, AuthRoleListRequestDescription, AuthRoleListResponseDescription, AuthRoleRevokePermissionRequestDescription, AuthRoleRevokePermissionResponseDescription, AuthStatusRequestDescription, AuthStatusResponseDescription, AuthUserAddRequestDescription, AuthUserAddResponseDescription, AuthUserChangePasswordRequestDescription, AuthUserChangePasswordResponseDescription, AuthUserDeleteRequestDescription, AuthUserDeleteResponseDescription, AuthUserGetRequestDescription, AuthUserGetResponseDescription, AuthUserGrantRoleRequestDescription, AuthUserGrantRoleResponseDescription, AuthUserListRequestDescription, AuthUserListResponseDescription, AuthUserRevokeRoleRequestDescription, AuthUserRevokeRoleResponseDescription, AuthenticateRequestDescription, AuthenticateResponseDescription, CompactionRequestDescription, CompactionResponseDescription, DefragmentRequestDescription, DefragmentResponseDescription, DeleteRangeRequestDescription, DeleteRangeResponseDescription, DowngradeRequestDescription, DowngradeResponseDescription, HashKVRequestDescription, HashKVResponseDescription, HashRequestDescription, HashResponseDescription, LeaseGrantRequestDescription, LeaseGrantResponseDescription, LeaseKeepAliveRequestDescription, LeaseKeepAliveResponseDescription, LeaseLeasesRequestDescription, LeaseLeasesResponseDescription, LeaseRevokeRequestDescription, LeaseRevokeResponseDescription, LeaseTimeToLiveRequestDescription, LeaseTimeToLiveResponseDescription, MemberAddRequestDescription, MemberAddResponseDescription, MemberListRequestDescription, MemberListResponseDescription, MemberPromoteRequestDescription, MemberPromoteResponseDescription, MemberRemoveRequestDescription, MemberRemoveResponseDescription, MemberUpdateRequestDescription, MemberUpdateResponseDescription, MoveLeaderRequestDescription, MoveLeaderResponseDescription, PutRequestDescription, PutResponseDescription, RangeRequestDescription, RangeResponseDescription, RangeStreamResponseDescription, SnapshotRequestDescription, SnapshotResponseDescription, StatusRequestDescription, StatusResponseDescription, TxnRequestDescription, TxnResponseDescription, WatchRequestDescription, WatchResponseDescription } from './etcdserverpb.js';
-import { IncrementRequestDescription, IncrementResponseDescription, KeyUsageRequestDescription, KeyUsageResponseDescription, SaslMechanismsRequestDescription, SaslMechanismsResponseDescription, SaslStepRequestDescription, SaslStepResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantUserRequestDescription, TopRequestDescription, TopResponseDescription } from './etcdts.js';
+import { IncrementRequestDescription, IncrementResponseDescription, KeyUsageRequestDescription, KeyUsageResponseDescription, SaslMechanismsRequestDescription, SaslMechanismsResponseDescription, SaslStepRequestDescription, SaslStepResponseDescription, TenantLimitsRequestDescription, TenantListRequestDescription, TenantListResponseDescription, TenantRequestDescription, TenantResponseDescription, TenantRestoreRequestDescription, TenantUserRequestDescription, TopRequestDescription, TopResponseDescription } from './etcdts.js';
 import { HealthCheckRequestDescription, HealthCheckResponseDescription, HealthListRequestDescription, HealthListResponseDescription } from './health.js';
 import { CampaignRequestDescription, CampaignResponseDescription, LeaderRequestDescription, LeaderResponseDescription, ProclaimRequestDescription, ProclaimResponseDescription, ResignRequestDescription, ResignResponseDescription } from './v3electionpb.js';
 import { LockRequestDescription, LockResponseDescription, UnlockRequestDescription, UnlockResponseDescription } from './v3lockpb.js';
@@ -579,6 +579,26 @@ export const TenantService: ServiceDescription = {
       clientStreaming: false,
       serverStreaming: false,
       rest: ['/v3/tenant/user/remove'],
+      extensionRest: [],
+    },
+    {
+      name: 'TenantAddReader',
+      path: '/etcdts.v1.Tenant/TenantAddReader',
+      request: TenantUserRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/reader/add'],
+      extensionRest: [],
+    },
+    {
+      name: 'TenantRestore',
+      path: '/etcdts.v1.Tenant/TenantRestore',
+      request: TenantRestoreRequestDescription,
+      response: TenantResponseDescription,
+      clientStreaming: false,
+      serverStreaming: false,
+      rest: ['/v3/tenant/restore'],
       extensionRest: [],
     },
   ],

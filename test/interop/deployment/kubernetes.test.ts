@@ -138,7 +138,8 @@ test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t
   await auth.authEnable();
   const start = async (name: string): Promise<ApiServer> => {
     await auth.userAdd({ name, options: { noPassword: true } });
-    await tenant.tenantAdd({ name, maxBytes: 64 << 20 });
+    // The start is a burst of many times this rate.
+    await tenant.tenantAdd({ name, maxBytes: 64 << 20, maxRps: 50 });
     await tenant.tenantAddUser({ name, user: name });
     const { cert, key } = ca.issue(name, { subject: `/CN=${name}` });
     const tls = { 'etcd-cafile': ca.cert, 'etcd-certfile': cert, 'etcd-keyfile': key };

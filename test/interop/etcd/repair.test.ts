@@ -136,7 +136,7 @@ test('an embedded member refuses unannounced repairs, repairs itself, and keeps 
   }
 });
 
-test('the alerts fire for an overdue scrub and a repair, and not without scrubs', (t) => {
+test('the alerts fire for an overdue scrub, a repair and a refused tenant, and not without scrubs', (t) => {
   const series = (name, instance, values) => ({
     series: `etcd_disk_${name}{instance="${instance}"}`,
     values,
@@ -152,9 +152,11 @@ test('the alerts fire for an overdue scrub and a repair, and not without scrubs'
     ]),
     series('repairs', 'healthy', '0x300'),
     series('repairs', 'repaired', '1x300'),
+    { series: 'etcd_tenant_writes_refused{instance="healthy"}', values: '1x200 0x100' },
+    { series: 'etcd_tenant_writes_refused{instance="refusing"}', values: '0x287 1 0x10' },
   ];
   const expr = 'count by (instance) (ALERTS{alertstate="firing"})';
-  const exp_samples = ['stuck', 'repaired'].map((name) => ({
+  const exp_samples = ['stuck', 'repaired', 'refusing'].map((name) => ({
     labels: `{instance="${name}"}`,
     value: 1,
   }));

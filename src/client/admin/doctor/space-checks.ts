@@ -33,6 +33,19 @@ const REQUEST_BYTES = 1_572_864;
 const RECORD_BYTES = 100;
 const PAGE_FACTOR = 2;
 
+const TENANT_REFUSALS = {
+  database: {
+    severity: 'critical',
+    cause: 'the database has reached the 90% of the quota that tenants may use',
+    fix: 'Raise --quota-backend-bytes, or see with etcdctl du whether old revisions or current keys fill it. Writes resume when a compaction has freed space.',
+  },
+  history: {
+    severity: 'warning',
+    cause: 'old revisions have used up the share of the database that one tenant gets',
+    fix: 'Writes resume when a compaction has removed those revisions. Find the busy client with etcdctl top, set a shorter --auto-compaction-retention, or raise --quota-backend-bytes.',
+  },
+} as const;
+
 type Advice = Pick<Observation, 'fix' | 'commands'>;
 
 /** Whether the advice depends on `usage`, which takes a scan of the database. */
@@ -95,7 +108,24 @@ export function space(facts: ClusterFacts): Observation[] {
     ];
   });
   const largest = Math.max(...members.map(({ status }) => status?.dbBytes ?? 0));
-  return orPassed(problems, `The largest database file is ${sizeText(largest)}.`);
+  const refusals = hasAlarm ? [] : refusedTenants(members);
+  return orPassed([...refusals, ...problems], `The largest database file is ${sizeText(largest)}.`);
+}
+
+/** Tenants are refused below the quota, so there is no alarm. */
+function refusedTenants(members: readonly MemberFacts[]): Observation[] {
+  return Object.entries(TENANT_REFUSALS).flatMap(([reason, { severity, cause, fix }]) => {
+    const refusedBy = ({ metrics }: MemberFacts): string[] =>
+      (metrics?.active('etcd_tenant_writes_refused') ?? [])
+        .filter((labels) => labels.reason === reason)
+        .map(({ tenant }) => tenant);
+    const tenants = [...new Set(members.flatMap(refusedBy))];
+    if (tenants.length === 0) return [];
+    const subject = `${tenants.length === 1 ? 'tenant' : 'tenants'} ${tenants.join(', ')}`;
+    const refusing = namesOf(members.filter((one) => refusedBy(one).length > 0));
+    const message = `The writes of ${subject} are refused by ${refusing}: ${cause}.`;
+    return [{ severity, message, fix }];
+  });
 }
 
 /** Such a member keeps its file near the quota on purpose. */

@@ -52,13 +52,22 @@ async function readNames(gateway: Gateway, signal: AbortSignal): Promise<Names> 
   const [{ users = [] }, { roles = [] }, tenants] = await Promise.all([
     gateway.call<{ users?: string[] }>('auth/user/list', {}, signal),
     gateway.call<{ roles?: string[] }>('auth/role/list', {}, signal),
-    gateway.call<{ tenants?: { name: string }[] }>('tenant/list', {}, signal).then(
-      (list) => (list.tenants ?? []).map(({ name }) => name),
+    gateway.call<{ tenants?: { name: string; prefix: string }[] }>('tenant/list', {}, signal).then(
+      (list) => list.tenants ?? [],
       (error) => (isUnsupported(error) ? undefined : Promise.reject(error)),
     ),
   ]);
-  const tenantRoles = new Set(tenants?.map((name) => `__tenants/${name}`));
-  return { users, roles: roles.filter((role) => !tenantRoles.has(role)), tenants };
+  const tenantRoles = new Set(
+    tenants?.flatMap(({ name, prefix }) => [
+      `__tenants/${name}`,
+      prefix.replace(/keys\/$/, 'readers'),
+    ]),
+  );
+  return {
+    users,
+    roles: roles.filter((role) => !tenantRoles.has(role)),
+    tenants: tenants?.map(({ name }) => name),
+  };
 }
 
 function Administration(): VNode {

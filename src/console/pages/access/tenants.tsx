@@ -1,10 +1,12 @@
 // Tenants, with their users, limits and usage.
 
 import type { VNode } from 'preact';
+import { undoCommands } from '../../../client/admin/tenant-recovery.js';
 import { visible } from '../../format/bytes.js';
 import { countOf, countText, sizeText } from '../../format/quantities.js';
 import { type Dialog, type Form, useApp } from '../../ui/context.js';
 import { Action, Badge, Bar, Chip, Field, Select } from '../../ui/controls.js';
+import { Command } from '../../ui/copy.js';
 import { placeHash } from '../../ui/place.js';
 import { calling, Directory, optionsOf } from './directory.js';
 
@@ -20,6 +22,7 @@ interface Tenant extends Partial<Record<(typeof LIMITS)[number]['field'], string
   readonly status: string;
   readonly prefix?: string;
   readonly users?: readonly string[];
+  readonly readers?: readonly string[];
   readonly usage?: Partial<Record<'bytes' | 'keys' | 'leases', string>>;
 }
 
@@ -107,9 +110,25 @@ function Quota({
   );
 }
 
+function undoDialog(tenant: Tenant, revision: number): Dialog {
+  const { name, prefix = '', users = [], readers = [] } = tenant;
+  const [maxKeys, maxBytes, maxRps] = LIMITS.map(({ field }) => Number(tenant[field] ?? 0));
+  const deleted = { name, prefix, users, readers, maxKeys, maxBytes, maxRps };
+  return {
+    title: `Bring back tenant ${name}`,
+    isWide: true,
+    body: (
+      <>
+        <p>Run these commands as root, before the next compaction.</p>
+        <Command text={undoCommands(deleted, revision).join('\n')} />
+      </>
+    ),
+  };
+}
+
 function TenantCells({ tenant, allUsers }: { tenant: Tenant; allUsers: readonly string[] }): VNode {
   const { gateway } = useApp();
-  const { name, status, prefix = '', users = [], usage = {} } = tenant;
+  const { name, status, prefix = '', users = [], readers = [], usage = {} } = tenant;
   const candidates = allUsers.filter((user) => user !== 'root' && !users.includes(user));
   const addUser = (): Dialog => ({
     title: `Add a user to ${name}`,
@@ -117,15 +136,15 @@ function TenantCells({ tenant, allUsers }: { tenant: Tenant; allUsers: readonly 
       <>
         <p>The user must have no roles. It will see only this tenant's keys.</p>
         <Select label="User" name="user" options={optionsOf(candidates)} />
+        <Field label="Read-only" name="read_only" type="checkbox" />
       </>
     ),
     verb: 'Add user',
-    run: calling(
-      gateway,
-      'tenant/user/add',
-      (form) => ({ name, user: form.text('user') }),
-      'User added to the tenant.',
-    ),
+    run: async (form, { signal }) => {
+      const route = form.text('read_only') ? 'tenant/reader/add' : 'tenant/user/add';
+      await gateway.call(route, { name, user: form.text('user') }, signal);
+      return 'User added to the tenant.';
+    },
   });
   const removeUser = (user: string): Dialog => ({
     title: `Remove ${visible(user)} from ${name}`,
@@ -156,7 +175,16 @@ function TenantCells({ tenant, allUsers }: { tenant: Tenant; allUsers: readonly 
     confirmation: name,
     verb: 'Delete tenant',
     kind: 'destructive',
-    run: calling(gateway, 'tenant/delete', () => ({ name }), 'Tenant deleted.'),
+    run: async (_form, { signal }) => {
+      const response = await gateway.call<{ last_revision?: string }>(
+        'tenant/delete',
+        { name },
+        signal,
+      );
+      const text = 'Tenant deleted.';
+      if (status === 'incomplete') return text;
+      return { text, undo: undoDialog(tenant, Number(response.last_revision)) };
+    },
   });
   return (
     <>
@@ -164,7 +192,12 @@ function TenantCells({ tenant, allUsers }: { tenant: Tenant; allUsers: readonly 
         {status !== 'active' && <Badge tone="bad">{status}</Badge>}
         {users.length === 0 && <span class="quiet">None</span>}
         {users.map((user) => (
-          <Chip key={user} text={visible(user)} verb="Remove" dialog={() => removeUser(user)} />
+          <Chip
+            key={user}
+            text={visible(user) + (readers.includes(user) ? ' (read-only)' : '')}
+            verb="Remove"
+            dialog={() => removeUser(user)}
+          />
         ))}
       </td>
       <Quota used={usage.keys} limit={tenant.max_keys} format={countText} />

@@ -19,6 +19,7 @@ import {
 import { kvMethods } from '../../../wire/gen/methods.js';
 import { explain } from '../../data/gateway.js';
 import { type RangeAnswer, rangeOfPrefix } from '../../data/store.js';
+import { refuseOrphans } from '../../data/tenant-keys.js';
 import {
   exportKeys,
   importKeys,
@@ -159,6 +160,7 @@ export function importFile({ store, gateway, session }: App): Dialog {
         throw new Error(
           `You need read and write permission for ${keyText(denied.key)}. Nothing was imported.`,
         );
+      if (session.isRoot) await refuseOrphans(gateway, records, task.signal);
       const changes = await planImport(store, records, task);
       const totals = totalsText(changes, records.length - changes.length);
       if (changes.length === 0) return { title: 'Nothing to import', body: totals };
@@ -296,6 +298,8 @@ export function rollBack(app: App, initial: string): Dialog {
           `${explain(error)} With a continuous backup, use etcdctl rollback --from-backup.`,
         );
       });
+      const puts = plan.changes.filter(({ target }) => target !== undefined);
+      if (app.session.isRoot) await refuseOrphans(app.gateway, puts, signal);
       return confirmRollback(app, plan, `${scopeText(prefix)} to revision ${countText(revision)}`);
     },
   };

@@ -23,6 +23,7 @@ import { scanKeys } from '../../../../transfer/key-scan.js';
 import { TransferError } from '../../../../transfer/transfer-error.js';
 import type { Remote } from '../../../../transfer/remote.js';
 import { remoteOf } from '../remotes.js';
+import { orphanObjection } from '../tenant-keys.js';
 
 const STANDARD_STREAM = '-';
 
@@ -99,6 +100,8 @@ export async function importKeys(call: Invocation): Promise<void> {
     const input =
       path === STANDARD_STREAM ? call.surroundings.input.chunks() : createReadStream(path);
     const records = await parseExport(withProgress(input, progress));
+    const objection = await orphanObjection(call, remote.client, records);
+    if (objection !== undefined) throw new Failure(ExitCode.error, objection);
     await rehearse(remote, records, (done) =>
       progress.tell(`checked ${done} of ${records.length} keys`),
     );

@@ -18,6 +18,7 @@ import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
 import { prefixRange } from '../../../keys/key-range.js';
+import { orphanObjection } from '../tenant-keys.js';
 
 /** With --yes, more changes than this are summarized. */
 const LISTED_MAX = 100;
@@ -56,7 +57,8 @@ export async function rollback(call: Invocation): Promise<void> {
   );
   if (plan.changes.length === 0) return;
   if (source.keys === undefined) await warnOfQuota(call, client, plan);
-  const objection = leaseObjection(call, plan);
+  const puts = plan.changes.filter(({ target }) => target !== undefined);
+  const objection = (await orphanObjection(call, client, puts)) ?? leaseObjection(call, plan);
   if (!call.flags.boolean('yes')) {
     if (objection !== undefined) call.say(objection);
     call.say(`nothing was written; add --yes to roll back to revision ${source.revision}`);

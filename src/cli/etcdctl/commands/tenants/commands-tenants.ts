@@ -34,7 +34,14 @@ export const TENANT: CommandRow = {
       examples: '  etcdctl tenant add shop --max-bytes 64MiB',
       operands: '<tenant name> [options]',
       summary: 'Adds a tenant with its own key space',
-      flags: LIMIT_FLAGS,
+      flags: [
+        ...LIMIT_FLAGS,
+        flag(
+          'id',
+          'string',
+          'ID of a deleted tenant of this name, whose stored keys the new one sees',
+        ),
+      ],
       load: async () => (await import('./tenant.js')).add,
     },
     {
@@ -70,6 +77,7 @@ export const TENANT: CommandRow = {
       examples: '  etcdctl tenant add-user shop alice',
       operands: '<tenant name> <user name>',
       summary: 'Confines an existing user to a tenant',
+      flags: [flag('read-only', 'bool', "Let the user only read and watch the tenant's keys")],
       load: async () => (await import('./tenant.js')).addUser,
     },
     {

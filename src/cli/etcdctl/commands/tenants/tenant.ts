@@ -1,6 +1,7 @@
 // `tenant`: isolated key spaces with their users and limits.
 
 import { Code } from '../../../../base/errors.js';
+import { undoCommands } from '../../../../client/admin/tenant-recovery.js';
 import { EtcdError } from '../../../../client/calls/etcd-error.js';
 import type { Client } from '../../../../client/client.js';
 import type { TenantLimitsRequest } from '../../../../wire/gen/etcdts.js';
@@ -11,7 +12,11 @@ import type { Invocation } from '../../invocation.js';
 export async function add(call: Invocation): Promise<void> {
   const request = limitsOf(call);
   const { rpc } = await call.connect('tenantChange');
-  const response = await rpc.tenant.tenantAdd(request, call.limit).catch(explain);
+  const response = call.flags.isGiven('id')
+    ? await rpc.tenant
+        .tenantRestore({ ...request, tenantId: call.flags.text('id') }, call.limit)
+        .catch(explainFlag('id'))
+    : await rpc.tenant.tenantAdd(request, call.limit).catch(explain);
   call.print('tenantChange', { response, summary: `Tenant ${request.name} created` });
   await warnIfOpen(call, rpc.auth);
 }
@@ -43,15 +48,32 @@ export async function list(call: Invocation): Promise<void> {
 export async function remove(call: Invocation): Promise<void> {
   const [name] = operandsOf(call, 'a tenant name');
   const { rpc } = await call.connect('tenantChange');
-  const response = await rpc.tenant.tenantDelete({ name }, call.limit).catch(explain);
+  const { tenants, header } = await rpc.tenant.tenantList({}, call.limit).catch(explain);
+  const tenant = tenants.find((one) => one.name === name && one.status !== 'incomplete');
+  // A failed call, or a member before 0.8.0, does not report the last revision.
+  const adviseUndo = (introduction: string, lastRevision = 0): void => {
+    if (tenant === undefined) return;
+    call.warn(`${introduction}, run these commands before the next compaction:`);
+    for (const command of undoCommands(tenant, lastRevision || (header?.revision ?? 0)))
+      call.warn(`  ${command}`);
+  };
+  const response = await rpc.tenant.tenantDelete({ name }, call.limit).catch((error: unknown) => {
+    adviseUndo('The deletion may have begun. To undo it');
+    throw error;
+  });
   call.print('tenantChange', { response, summary: `Tenant ${name} deleted` });
+  adviseUndo('To undo this', response.lastRevision);
 }
 
 export async function addUser(call: Invocation): Promise<void> {
   const [name, user] = operandsOf(call, 'a tenant name', 'a user name');
   const { rpc } = await call.connect('tenantChange');
-  const response = await rpc.tenant.tenantAddUser({ name, user }, call.limit).catch(explain);
-  call.print('tenantChange', { response, summary: `User ${user} added to tenant ${name}` });
+  const isReadOnly = call.flags.boolean('read-only');
+  const response = isReadOnly
+    ? await rpc.tenant.tenantAddReader({ name, user }, call.limit).catch(explainFlag('read-only'))
+    : await rpc.tenant.tenantAddUser({ name, user }, call.limit).catch(explain);
+  const summary = `User ${user} added to tenant ${name}${isReadOnly ? ' as read-only' : ''}`;
+  call.print('tenantChange', { response, summary });
   await warnIfOpen(call, rpc.auth);
 }
 
@@ -101,8 +123,12 @@ function parseSize(text: string): number {
   return Number(digits) * (binary ? 1024 : 1000) ** ' KMGT'.indexOf(unit);
 }
 
-function explain(error: unknown): never {
+function explainFlag(flag: string): (error: unknown) => never {
+  return (error) =>
+    explain(error, `--${flag}; set --endpoints to members of etcd-ts 0.8.0 or later`);
+}
+
+function explain(error: unknown, advice = 'tenants; set --endpoints to etcd-ts members'): never {
   if (!(error instanceof EtcdError) || error.code !== Code.unimplemented) throw error;
-  const advice = 'this endpoint does not support tenants; set --endpoints to etcd-ts members';
-  throw new Failure(ExitCode.error, advice);
+  throw new Failure(ExitCode.error, `this endpoint does not support ${advice}`);
 }

@@ -1,0 +1,102 @@
+// Gathers the facts for reclaim/tenant-rules, and reports which tenants are refused. The database's size
+// shows a write only after its commit, so each write is charged from its admission until then.
+
+import type { Tenant } from '../../auth/tenants.js';
+import type { Index } from '../../base/units.js';
+import { type LiveEstimate, QUOTA_SHARES } from '../reclaim/space-plan.js';
+import { decideSpace, type HistoryFacts, type Shortage } from '../reclaim/tenant-rules.js';
+import type { MaintainedMember } from './maintained-member.js';
+import type { SpaceControl } from './space-control.js';
+
+/**
+ * With --auto-reclaim, tenants may displace older history. Only a full quota discards it, so a tenant
+ * could otherwise be refused for ever.
+ */
+const PROTECTED_HISTORY_MS = 3_600_000;
+
+export class TenantSpace {
+  private readonly member: MaintainedMember;
+  private readonly space: SpaceControl;
+  /** Of the writes in flight and in `applied`. */
+  private pendingBytes = 0;
+  private applied: { readonly index: Index; readonly sizeBytes: number }[] = [];
+  /** The latest one, which also serves while a defragmented database is measured again. */
+  private estimate: LiveEstimate | undefined;
+  /** By tenant name: the size of its last write, if that was refused. */
+  private readonly refusedBytes = new Map<string, number>();
+
+  constructor(member: MaintainedMember, space: SpaceControl) {
+    this.member = member;
+    this.space = space;
+  }
+
+  decide(tenant: Tenant, sizeBytes: number): 'fits' | 'later' | Shortage {
+    const verdict = this.verdictOn(tenant, sizeBytes);
+    if (verdict === 'fits') this.refusedBytes.delete(tenant.name);
+    else if (verdict !== 'later') this.refusedBytes.set(tenant.name, sizeBytes);
+    return verdict;
+  }
+
+  /** Why the tenant's last refused write, or any write, would be refused now. */
+  shortageOf(tenant: Tenant): Shortage | undefined {
+    const verdict = this.verdictOn(tenant, this.refusedBytes.get(tenant.name) ?? 1);
+    return verdict === 'fits' || verdict === 'later' ? undefined : verdict;
+  }
+
+  reserve(sizeBytes: number): void {
+    this.pendingBytes += sizeBytes;
+  }
+
+  /** The write was applied, or never will be. */
+  release(sizeBytes: number): void {
+    this.applied.push({ index: this.member.state.backend.consistentIndex(), sizeBytes });
+  }
+
+  private verdictOn(tenant: Tenant, sizeBytes: number): 'fits' | 'later' | Shortage {
+    const { member, space } = this;
+    const { backend, membership, tenants } = member.state;
+    this.forgetCommitted();
+    if (space.quotaBytes === Infinity) return 'fits';
+    const inUseBytes = backend.sizeInUseBytes();
+    const facts = {
+      quotaBytes: space.quotaBytes,
+      inUseBytes,
+      // Every other member may have admitted as much.
+      pendingBytes: membership.members().length * this.pendingBytes,
+      history: tenants.count > 1 ? this.historyOf(tenant, inUseBytes) : undefined,
+      hasRoomFor: (costBytes: number) => space.fits(costBytes),
+    };
+    return decideSpace(facts, sizeBytes);
+  }
+
+  private historyOf({ dataPrefix }: Tenant, inUseBytes: number): HistoryFacts {
+    const { options, state } = this.member;
+    const { autoReclaim: reclaims, retention } = options;
+    const isRetentionShort =
+      retention?.kind === 'periodic' && retention.periodMs <= PROTECTED_HISTORY_MS;
+    const protectsAll = !reclaims || isRetentionShort;
+    // The age of the history from before a restart is unknown, so it counts only if all does.
+    const needsOlder = protectsAll && inUseBytes >= QUOTA_SHARES.pressure * this.space.quotaBytes;
+    const isMeasured = !needsOlder || state.tenantHistory.measureOlder();
+    const ageMsMax = protectsAll ? Infinity : PROTECTED_HISTORY_MS;
+    const { ownBytes, totalBytes } = state.tenantHistory.sizesOf(dataPrefix, ageMsMax);
+    if (!reclaims) return { ownBytes, keptBytes: inUseBytes, isMeasured, reclaims };
+    this.estimate = this.space.estimate ?? this.estimate;
+    const { liveBytes = 0, overhead = 1 } = this.estimate ?? {};
+    return {
+      ownBytes,
+      keptBytes: Math.min(inUseBytes, liveBytes + overhead * totalBytes),
+      isMeasured: isMeasured && this.estimate !== undefined,
+      reclaims,
+    };
+  }
+
+  private forgetCommitted(): void {
+    const durableIndex = this.member.state.backend.durableConsistentIndex();
+    if (this.applied.length === 0 || this.applied[0].index > durableIndex) return;
+    for (const { index, sizeBytes } of this.applied) {
+      if (index <= durableIndex) this.pendingBytes -= sizeBytes;
+    }
+    this.applied = this.applied.filter(({ index }) => index > durableIndex);
+  }
+}
