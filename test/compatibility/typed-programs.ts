@@ -67,5 +67,7 @@ new etcd.Client({ account: () => ({ token: 't' }) });
 <T>(options: etcd.ParseOptions<T>): Promise<etcd.ParsedCache<T>> => client.cache('k', options);
 // @ts-expect-error
 for await (const leader of client.election('e').observe({ vacancies: true })) leader.text;
+const tenant = { name: '', status: '', prefix: '', maxBytes: 0, maxKeys: 0, maxRps: 0, users: [], usage: undefined };
+(): etcd.Client['rpc']['tenant']['tenantGet'] => async () => ({ header: undefined, tenant });
 `,
 };

@@ -25,7 +25,7 @@ const UNAVOIDABLE = {
     ),
     ...['partition', 'heal', 'elect', 'advanceTime'].map((name) => `write EtcdCluster.${name}`),
   ],
-  '0.5.0': ['write Client.rpc'],
+  '0.8.0': ['write Client.rpc'],
 };
 
 const isBefore = (version, other) => version.localeCompare(other, 'en', { numeric: true }) < 0;

@@ -136,8 +136,18 @@ function readerOf(schema: FieldSchema, syntax: string): string {
 
 // ---- interface and defaults
 
+function optionalMark({ schema }: Field): string {
+  return schema.isAdded ? '?' : '';
+}
+
+function storedValue({ schema, property, initial }: Field): string {
+  return schema.isAdded ? `(m.${property} ?? ${initial})` : `m.${property}`;
+}
+
 function emitInterface(name: string, fields: readonly Field[]): string[] {
-  const lines = fields.map((field) => `  ${field.property}: ${field.fullType};`);
+  const lines = fields.map(
+    (field) => `  ${field.property}${optionalMark(field)}: ${field.fullType};`,
+  );
   if (fields.some((field) => field.presenceBit !== 0)) lines.push('  presence: number;');
   return [`export interface ${name} {`, ...lines, '}', ''];
 }
@@ -185,7 +195,7 @@ function emitNew(name: string, fields: readonly Field[]): string[] {
 
 /** Condition under which a singular field is written; undefined: always. */
 function presentWhen(field: Field): string | undefined {
-  const value = `m.${field.property}`;
+  const value = storedValue(field);
   if (field.initial === 'undefined') return `${value} !== undefined`;
   if (field.schema.presence === 'always') return undefined;
   const set = notDefault(field, value);
@@ -254,14 +264,14 @@ function emitFieldSize(field: Field): string[] {
     ];
   }
   if (schema.repeated) {
-    const one = sizeExpression(field, `(m.${property}[i] as ${field.tsType})`);
+    const one = sizeExpression(field, `(${storedValue(field)}[i] as ${field.tsType})`);
     return [
-      `  for (let i = 0; i < m.${property}.length; i++) {`,
+      `  for (let i = 0; i < ${storedValue(field)}.length; i++) {`,
       `    n += ${tagSize(field)} + ${one};`,
       '  }',
     ];
   }
-  const add = `n += ${tagSize(field)} + ${sizeExpression(field, `m.${property}`)};`;
+  const add = `n += ${tagSize(field)} + ${sizeExpression(field, storedValue(field))};`;
   const when = presentWhen(field);
   return [when === undefined ? `  ${add}` : `  if (${when}) ${add}`];
 }
@@ -298,8 +308,8 @@ function emitFieldPrepend(field: Field): string[] {
   const { property, schema } = field;
   if (schema.typeKind === 'map') return emitMapPrepend(field);
   if (schema.repeated) {
-    const backwards = `for (let i = m.${property}.length - 1; i >= 0; i--) {`;
-    const value = `m.${property}[i] as ${field.tsType}`;
+    const backwards = `for (let i = ${storedValue(field)}.length - 1; i >= 0; i--) {`;
+    const value = `${storedValue(field)}[i] as ${field.tsType}`;
     const body = writeValue(field, value);
     if (field.packed) {
       return [
@@ -317,7 +327,7 @@ function emitFieldPrepend(field: Field): string[] {
       '  }',
     ];
   }
-  const body = [...writeValue(field, `m.${property}`), writeTag(field.tag)];
+  const body = [...writeValue(field, storedValue(field)), writeTag(field.tag)];
   const when = presentWhen(field);
   if (when === undefined) return body.map((line) => `  ${line}`);
   return [`  if (${when}) {`, ...body.map((line) => `    ${line}`), '  }'];
@@ -431,7 +441,7 @@ function caseBody(field: Field): string[] {
       'r.close(end);',
     ];
   }
-  if (schema.repeated) return [`m.${property}.push(${field.read});`];
+  if (schema.repeated) return [`m.${property}${optionalMark(field)}.push(${field.read});`];
   const lines = [...clear, `m.${property} = ${field.read};`];
   if (field.presenceBit !== 0) lines.push(`m.presence |= ${field.presenceBit};`);
   return lines;

@@ -20,6 +20,8 @@ export interface FieldSchema {
   readonly kind: FieldKind;
   readonly presence: Presence;
   readonly presenceBit: number; // filled by `link`; 0 unless presence is `bits`
+  /** Marked ADDED: its type is optional, so that the object literals of earlier programs compile. */
+  readonly isAdded: boolean;
   readonly since: string | undefined;
 }
 
@@ -186,6 +188,7 @@ class FileParser {
       kind: this.kindOf(type, marks.words),
       presence: this.presenceOf({ oneof, repeated, words: marks.words }),
       presenceBit: 0,
+      isAdded: marks.words.includes('ADDED'),
       since: marks.since,
     };
   }

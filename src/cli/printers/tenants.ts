@@ -18,7 +18,7 @@ export const tenantLines: Printer = {
     out.line(`Tenant: ${tenant.name}`);
     out.line(`Status: ${tenant.status}`);
     out.line(['Users:', ...tenant.users.map(userText)].join(' '));
-    if (tenant.readers.length > 0) out.line(`Read-only: ${tenant.readers.map(userText).join(' ')}`);
+    if (tenant.readers?.length) out.line(`Read-only: ${tenant.readers.map(userText).join(' ')}`);
     out.line(`Prefix: ${tenant.prefix}`);
     out.line(`Keys: ${tenant.usage?.keys} of ${limitText(tenant.maxKeys)}`);
     out.line(`Bytes: ${tenant.usage?.bytes} of ${limitText(tenant.maxBytes)}`);
@@ -42,7 +42,7 @@ function rowOf({ name, status, maxBytes, maxKeys, maxRps, users, readers }: Tena
     name,
     status,
     ...[maxBytes, maxKeys, maxRps].map(limitText),
-    users.map((user) => userText(user) + (readers.includes(user) ? ' (read-only)' : '')).join(' '),
+    users.map((user) => userText(user) + (readers?.includes(user) ? ' (read-only)' : '')).join(' '),
   ];
 }
 

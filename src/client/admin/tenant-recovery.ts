@@ -10,7 +10,7 @@ const STORED_KEY = /^__tenants\/([A-Za-z0-9][\w.-]{0,62})\/([0-7][0-9a-f]{15})\/
 interface DeletedTenant
   extends Pick<TenantInfo, 'name' | 'prefix' | 'maxBytes' | 'maxKeys' | 'maxRps'> {
   readonly users: readonly string[];
-  readonly readers: readonly string[];
+  readonly readers?: readonly string[];
 }
 
 /** `revision` is the last one that had the tenant's keys, or -1. The users come last, so they never see a part. */
@@ -20,7 +20,7 @@ export function undoCommands(tenant: DeletedTenant, revision: number): string[] 
     .map(([unit, max]) => (max > 0 ? ` --max-${unit} ${max}` : ''))
     .join('');
   const addUser = (user: string): string => {
-    const flag = tenant.readers.includes(user) ? ' --read-only' : '';
+    const flag = tenant.readers?.includes(user) ? ' --read-only' : '';
     const separator = user.startsWith('-') ? ' --' : '';
     return `etcdctl tenant add-user${flag}${separator} ${name} ${shellWord(user)}`;
   };

@@ -1494,7 +1494,7 @@ export interface TenantInfo {
   maxRps: number;
   users: string[];
   usage: TenantUsage | undefined;
-  readers: string[];
+  readers?: string[];
 }
 
 export function newTenantInfo(init?: Partial<TenantInfo>): TenantInfo {
@@ -1536,15 +1536,15 @@ export function sizeTenantInfo(m: TenantInfo): number {
     n += 1 + sizeBlock(sizeText((m.users[i] as string)));
   }
   if (m.usage !== undefined) n += 1 + sizeBlock(sizeTenantUsage(m.usage));
-  for (let i = 0; i < m.readers.length; i++) {
-    n += 1 + sizeBlock(sizeText((m.readers[i] as string)));
+  for (let i = 0; i < (m.readers ?? []).length; i++) {
+    n += 1 + sizeBlock(sizeText(((m.readers ?? [])[i] as string)));
   }
   return n;
 }
 
 export function prependTenantInfo(m: TenantInfo, w: Writer): void {
-  for (let i = m.readers.length - 1; i >= 0; i--) {
-    w.text(m.readers[i] as string);
+  for (let i = (m.readers ?? []).length - 1; i >= 0; i--) {
+    w.text((m.readers ?? [])[i] as string);
     w.byte(74);
   }
   if (m.usage !== undefined) {
@@ -1643,7 +1643,7 @@ export function mergeTenantInfo(m: TenantInfo, r: Reader): void {
         break;
       }
       case 74: {
-        m.readers.push(r.text());
+        m.readers?.push(r.text());
         break;
       }
       default:
@@ -1801,7 +1801,7 @@ export const TenantInfoDescription: DescriptionOf<TenantInfo> = /* @__PURE__ */ 
 export interface TenantResponse {
   header: ResponseHeader | undefined;
   tenant: TenantInfo | undefined;
-  lastRevision: number;
+  lastRevision?: number;
 }
 
 export function newTenantResponse(init?: Partial<TenantResponse>): TenantResponse {
@@ -1823,13 +1823,13 @@ export function sizeTenantResponse(m: TenantResponse): number {
   let n = 0;
   if (m.header !== undefined) n += 1 + sizeBlock(sizeResponseHeader(m.header));
   if (m.tenant !== undefined) n += 1 + sizeBlock(sizeTenantInfo(m.tenant));
-  if (m.lastRevision !== 0) n += 1 + sizeVarint(m.lastRevision);
+  if ((m.lastRevision ?? 0) !== 0) n += 1 + sizeVarint((m.lastRevision ?? 0));
   return n;
 }
 
 export function prependTenantResponse(m: TenantResponse, w: Writer): void {
-  if (m.lastRevision !== 0) {
-    w.varint(m.lastRevision);
+  if ((m.lastRevision ?? 0) !== 0) {
+    w.varint((m.lastRevision ?? 0));
     w.byte(24);
   }
   if (m.tenant !== undefined) {

@@ -66,8 +66,15 @@ test('wrong passwords do not hold up a write to the same path', async (t) => {
 
 test('a refused write and a recursive delete leave no lease', async (t) => {
   const { ask, leases } = await startWithTenant(t, { maxBytes: 100_000 });
-  for (const bytes of [200_000, 1_600_000, 2_200_000]) {
-    assert.equal((await ask('PUT', '/keys/a?ttl=600', `value=${'x'.repeat(bytes)}`)).status, 500);
+  for (const [bytes, status] of [
+    [200_000, 429],
+    [1_600_000, 429],
+    [2_200_000, 500],
+  ]) {
+    assert.equal(
+      (await ask('PUT', '/keys/a?ttl=600', `value=${'x'.repeat(bytes)}`)).status,
+      status,
+    );
     assert.equal(await leases(), 0);
   }
   await ask('PUT', '/keys/top?dir=true&ttl=900');

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Code } from '../../src/base/errors.js';
-import { put } from '../../src/client/client.js';
-import { ClientCluster } from '../../src/sim/client-cluster.js';
-import { proxyClient, scenario, times } from './client-scenario.js';
+import { Code } from '../../../src/base/errors.js';
+import { put } from '../../../src/client/client.js';
+import { ClientCluster } from '../../../src/sim/client-cluster.js';
+import { proxyClient, scenario, times } from '../client-scenario.js';
 import { ALL, admitted, connect, DENIED, EXHAUSTED, openWatch, setUp } from './tenant-scenario.js';
 
 scenario(

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Metrics } from '../../src/client/admin/doctor/metrics-text.js';
-import { space } from '../../src/client/admin/doctor/space-checks.js';
-import { ClientCluster } from '../../src/sim/client-cluster.js';
-import { times } from './client-scenario.js';
+import { Metrics } from '../../../src/client/admin/doctor/metrics-text.js';
+import { space } from '../../../src/client/admin/doctor/space-checks.js';
+import { ClientCluster } from '../../../src/sim/client-cluster.js';
+import { times } from '../client-scenario.js';
 import { connect, setUp } from './tenant-scenario.js';
 
 const QUOTA_BYTES = 4_000_000;

@@ -1,10 +1,10 @@
 // Two tenants on a simulated cluster.
 
 import assert from 'node:assert/strict';
-import { Code } from '../../src/base/errors.js';
-import type { Client } from '../../src/client/client.js';
-import { type ClientCluster, ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
-import { times } from './client-scenario.js';
+import { Code } from '../../../src/base/errors.js';
+import type { Client } from '../../../src/client/client.js';
+import { type ClientCluster, ROOT_ACCOUNT } from '../../../src/sim/client-cluster.js';
+import { times } from '../client-scenario.js';
 
 export const EXHAUSTED = { code: Code.resourceExhausted };
 export const DENIED = { code: Code.permissionDenied };

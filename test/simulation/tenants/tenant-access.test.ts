@@ -1,8 +1,8 @@
 // The read-only users of a tenant, and tenants that come back after a deletion.
 
 import assert from 'node:assert/strict';
-import { put } from '../../src/client/client.js';
-import { scenario } from './client-scenario.js';
+import { put } from '../../../src/client/client.js';
+import { scenario } from '../client-scenario.js';
 import { ALL, connect, DENIED, openWatch, setUp } from './tenant-scenario.js';
 
 const VIEWER = { name: 'a', user: 'viewer' };
