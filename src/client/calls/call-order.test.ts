@@ -4,10 +4,11 @@ import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { CallOrder } from './call-order.js';
 
 test('operations of one subject run in order, past failures and aborted waits', async () => {
-  const order = new CallOrder();
+  const order = new CallOrder(new VirtualTime());
   const [kept, aborted] = [new AbortController(), new AbortController()];
   const started = [];
   let fail: (error: Error) => void;
@@ -34,28 +35,28 @@ test('operations of one subject run in order, past failures and aborted waits', 
   assert.deepEqual([order.isBusy('a'), getEventListeners(kept.signal, 'abort')], [false, []]);
 });
 
-test('a released operation runs beside the current one, and starts no other', async () => {
-  const order = new CallOrder();
+test('a slow request starts the next operation, and its end starts no further one', async () => {
+  const time = new VirtualTime();
+  const order = new CallOrder(time);
   const runs = [];
-  for (let i = 0; i < 4; i++)
-    order.run('a', undefined, (release) => new Promise((end) => runs.push({ end, release })));
-  const startedAfter = async (action) => {
-    action();
+  const enter = () =>
+    order.run('a', undefined, (timed) => new Promise((end) => runs.push({ end, timed })));
+  const startedAfter = async (delayMs) => {
+    time.advance(delayMs);
     await setImmediate();
     return runs.length;
   };
-  assert.equal(await startedAfter(runs[0].release), 2);
-  assert.equal(await startedAfter(runs[1].end), 2);
-  assert.equal(await startedAfter(runs[0].end), 3);
-  assert.equal(order.isBusy('a'), true);
-});
-
-test("a subject's operations share an object until the last one ends", async () => {
-  const order = new CallOrder();
-  const sharedOf = (subject) => order.run(subject, undefined, async (_, shared) => shared);
-  const [first, second, other] = await Promise.all(['a', 'a', 'b'].map(sharedOf));
-  assert.deepEqual(first, {});
-  assert.equal(second, first);
-  assert.notEqual(other, first);
-  assert.notEqual(await sharedOf('a'), first);
+  enter();
+  enter();
+  assert.equal(await startedAfter(0), 1);
+  assert.equal(await runs[0].timed(Promise.resolve('quick')), 'quick');
+  assert.equal(await startedAfter(1000), 1);
+  runs[0].timed(new Promise(() => {}));
+  assert.deepEqual([await startedAfter(249), await startedAfter(2)], [1, 2]);
+  runs[1].end();
+  await startedAfter(0);
+  enter();
+  enter();
+  runs[0].end();
+  assert.deepEqual([await startedAfter(0), order.isBusy('a')], [3, true]);
 });

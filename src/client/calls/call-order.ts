@@ -1,62 +1,61 @@
 // Runs those operations of one client one at a time that would only conflict with each other. N
 // concurrent compare-and-swap loops on one key otherwise cost N² requests.
+//
+// The order only saves requests. An operation whose request is slow, as on a frozen member, therefore
+// leaves the queue and continues beside the next one.
 
+import type { Timers } from '../../host/host.js';
 import { onAbort } from './signals.js';
 
-/** `isExtra`: it runs beside the others, so its end starts no further one. */
-type Start = (isExtra: boolean) => void;
+const SLOW_REQUEST_MS = 250;
 
-interface Queue {
-  readonly waiting: Set<Start>;
-  readonly shared: object;
-}
+/** Settles like `request`, and starts the next operation if that takes long. */
+export type Timed = <Response>(request: Promise<Response>) => Promise<Response>;
 
 export class CallOrder {
-  /** For each subject with a running operation, those that wait for it. */
-  private readonly queues = new Map<string, Queue>();
+  private readonly timers: Timers;
+  /** The operations of each subject; the first one has started. */
+  private readonly queues = new Map<string, Set<() => void>>();
+
+  constructor(timers: Timers) {
+    this.timers = timers;
+  }
 
   isBusy(subject: string): boolean {
     return this.queues.has(subject);
   }
 
-  /**
-   * `signal` ends only the wait. Once `work` has started, its outcome is reported. It may call
-   * `release` to start the first waiting operation at once, if that is unlikely to conflict.
-   * The subject's operations all get the same `shared`, which starts empty and ends with the last one.
-   */
-  async run<Result, Shared = object>(
+  /** `signal` ends only the wait. Once `work` has started, its outcome is reported. */
+  async run<Result>(
     subject: string,
     signal: AbortSignal | undefined,
-    work: (release: () => void, shared: Partial<Shared>) => Promise<Result>,
+    work: (timed: Timed) => Promise<Result>,
   ): Promise<Result> {
     signal?.throwIfAborted();
-    const queue = this.queues.get(subject) ?? { waiting: new Set(), shared: {} };
-    const { waiting, shared } = queue;
-    let isExtra = false;
-    if (this.isBusy(subject)) isExtra = await waitIn(waiting, signal);
-    else this.queues.set(subject, queue);
+    const queue = this.queues.get(subject) ?? new Set();
+    let wake: () => void;
+    let unsubscribe: (() => void) | undefined;
+    const leave = (): void => {
+      if (!queue.delete(wake)) return;
+      const [first] = queue;
+      if (first === undefined) this.queues.delete(subject);
+      else first();
+    };
+    await new Promise<void>((resolve) => {
+      wake = resolve;
+      unsubscribe = signal && onAbort(signal, wake);
+      this.queues.set(subject, queue.add(wake));
+      if (queue.size === 1) wake();
+    });
+    unsubscribe?.();
     try {
-      return await work(() => startFirst(waiting, true), shared);
+      signal?.throwIfAborted();
+      return await work((request) => {
+        const timer = this.timers.after(SLOW_REQUEST_MS, leave);
+        return request.finally(() => timer.cancel());
+      });
     } finally {
-      if (!isExtra && !startFirst(waiting, false)) this.queues.delete(subject);
+      leave();
     }
   }
-}
-
-function startFirst([start]: Set<Start>, isExtra: boolean): boolean {
-  start?.(isExtra);
-  return start !== undefined;
-}
-
-function waitIn(queue: Set<Start>, signal: AbortSignal | undefined): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const leave = (settle: () => void): void => {
-      queue.delete(start);
-      unsubscribe?.();
-      settle();
-    };
-    const start: Start = (isExtra) => leave(() => resolve(isExtra));
-    const unsubscribe = signal && onAbort(signal, () => leave(() => reject(signal.reason)));
-    queue.add(start);
-  });
 }

@@ -57,13 +57,16 @@ export class Caller {
   /** The highest revision of any response; tracked only for monotonic reads. */
   seenRevision: number | undefined;
   sharesBytes = false;
-  readonly order = new CallOrder();
+  /** Whether the application has closed the client, or stopped its embedded server. */
+  isClosed = (): boolean => false;
+  readonly order: CallOrder;
   readonly expiries: Expiries;
 
   constructor(connection: ClientPort, timeoutMs: number, monotonicReads = false) {
     this.seenRevision = monotonicReads ? 0 : undefined;
     this.connection = connection;
     this.timeoutMs = timeoutMs;
+    this.order = new CallOrder(connection.host.timers);
     this.expiries = new Expiries(connection.host.clock);
   }
 

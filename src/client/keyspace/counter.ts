@@ -7,6 +7,7 @@ import { CLIENT_STM_PAUSE_MS, CLIENT_STM_PAUSE_MS_MAX } from '../../base/limits.
 import { counterSwap } from '../../wire/counter-swap.js';
 import { newRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { rejectArgument } from '../calls/arguments.js';
+import type { Timed } from '../calls/call-order.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError } from '../calls/etcd-error.js';
 import { counterMethods, kvMethods } from '../../wire/gen/methods.js';
@@ -33,8 +34,8 @@ export async function increment(
   const { timeoutMs } = caller.optionsOf(options, true);
   const rest = remaining(caller, { ...options, timeoutMs }, startUs);
   return withDeadline(caller, rest, undefined, (limits) =>
-    caller.order.run(`increment ${request.key}`, limits.signal, () =>
-      swap(caller, request.key, request.delta, limits),
+    caller.order.run(`increment ${request.key}`, limits.signal, (timed) =>
+      swap(caller, request.key, request.delta, limits, timed),
     ),
   );
 }
@@ -51,15 +52,15 @@ async function swap(
   key: string,
   delta: bigint,
   limits: RequestOptions,
+  timed: Timed,
 ): Promise<bigint> {
   for (let conflicts = 0; ; conflicts++) {
-    const stored = (await caller.unary(kvMethods.range, newRangeRequest({ key }), limits)).kvs.at(
-      0,
-    );
+    const { kvs } = await timed(caller.unary(kvMethods.range, newRangeRequest({ key }), limits));
+    const stored = kvs.at(0);
     const value = addToCounter(parseCounter(stored?.value), delta);
     if (isEtcdError(value)) throw new EtcdError(value);
     const request = counterSwap(key, stored?.modRevision ?? 0, value);
-    if ((await caller.unary(kvMethods.txn, request, limits)).succeeded) return value;
+    if ((await timed(caller.unary(kvMethods.txn, request, limits))).succeeded) return value;
     const longestMs = Math.min(CLIENT_STM_PAUSE_MS * 2 ** conflicts, CLIENT_STM_PAUSE_MS_MAX);
     await sleep(caller, caller.connection.host.random.below(longestMs + 1), limits.signal);
   }

@@ -5,6 +5,7 @@
 
 import { Code } from '../../base/errors.js';
 import { checkOptions, numberWhere } from '../calls/arguments.js';
+import type { Timed } from '../calls/call-order.js';
 import type { RequestOptions } from '../calls/calls.js';
 import { clientError } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
@@ -41,21 +42,27 @@ abstract class Consumable extends Recipe {
       const subject = `dequeue ${waits} ${limits.requireLeader} ${this.space.key(this.name)}`;
       if (!waits && order.isBusy(subject) && (await this.read(this.items, query)).count === 0)
         return undefined;
-      return order.run(subject, limits.signal, () => this.takeFirst(query, waits));
+      return order.run(subject, limits.signal, (timed) => this.takeFirst(query, waits, timed));
     });
   }
 
   private async takeFirst(
     query: ListOptions & RequestOptions,
     waits: boolean,
+    timed: Timed,
   ): Promise<KeyValue | undefined> {
     for (;;) {
-      const head = await this.readUntil(this.items, query, ({ count }) => count > 0 || !waits);
+      const head = await this.readUntil(
+        this.items,
+        query,
+        ({ count }) => count > 0 || !waits,
+        timed,
+      );
       const [item] = head.kvs;
       if (item === undefined) return undefined;
       const isUnclaimed = compare(item.keyBytes, 'modRevision', '=', item.modRevision);
       // Without the caller's limits, because cancelling the deletion could lose the item.
-      if (await this.writeIf(isUnclaimed, [del(item.keyBytes)], {})) return item;
+      if (await timed(this.writeIf(isUnclaimed, [del(item.keyBytes)], {}))) return item;
     }
   }
 }
@@ -82,14 +89,14 @@ export class PriorityQueue extends Consumable {
       caller.order.run(
         `enqueue ${limits.requireLeader} ${this.space.key(level)}`,
         limits.signal,
-        async () => {
+        async (timed) => {
           const query = { descending: true, limit: 1, keysOnly: true, ...limits };
           for (;;) {
-            const { kvs, revision } = await this.read({ prefix: `${level}/` }, query);
+            const { kvs, revision } = await timed(this.read({ prefix: `${level}/` }, query));
             const key = `${level}/${nextSequence(kvs[0])}`;
             const isUncontested = compare(guard, 'modRevision', '<', revision + 1);
-            if (await this.writeIf(isUncontested, [put(guard, ''), put(key, bytes)], limits))
-              return;
+            const writes = [put(guard, ''), put(key, bytes)];
+            if (await timed(this.writeIf(isUncontested, writes, limits))) return;
           }
         },
       ),

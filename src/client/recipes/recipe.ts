@@ -1,6 +1,7 @@
 // What the recipes share: a name in a key space, unique key suffixes, and waiting for a condition.
 
 import { asName } from '../calls/arguments.js';
+import type { Timed } from '../calls/call-order.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import type { Keys, KeySpace } from '../calls/keys.js';
 import { Kv } from '../keyspace/kv.js';
@@ -47,9 +48,10 @@ export class Recipe {
     keys: Keys,
     options: ListOptions & RequestOptions,
     isDone: (list: List) => boolean,
+    timed: Timed = (request) => request,
   ): Promise<List> {
     for (;;) {
-      const list = await this.read(keys, options);
+      const list = await timed(this.read(keys, options));
       if (isDone(list)) return list;
       const changes = { ...this.space.range(keys), startRevision: list.revision + 1 };
       await nextEvent(this.caller, changes, options);

@@ -10,7 +10,6 @@
 // out as one transaction that compares these revisions. If a comparison fails, there is a pause,
 // and one request brings the newest values of all that was read. (The failed transaction could
 // bring them, but a key that changes every few milliseconds would be another after the pause.)
-// A retry that has waited for another one of its client can start from that one's values instead.
 // Levels of isolation as in etcd's client/v3/concurrency.
 
 import { Code } from '../../base/errors.js';
@@ -19,10 +18,10 @@ import {
   CLIENT_STM_PAUSE_MS,
   CLIENT_STM_PAUSE_MS_MAX,
 } from '../../base/limits.js';
-import { type KeyValue as Message, newKeyValue } from '../../wire/gen/mvccpb.js';
+import { newKeyValue } from '../../wire/gen/mvccpb.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { EtcdError } from '../calls/etcd-error.js';
-import { KeyValue, keyValueOf } from '../calls/key-value.js';
+import { KeyValue } from '../calls/key-value.js';
 import type { Key, KeySpace } from '../calls/keys.js';
 import type { Kv } from '../keyspace/kv.js';
 import {
@@ -45,9 +44,8 @@ import {
   oneOf,
   REQUEST_CHECKS,
 } from '../calls/arguments.js';
-import { sleep, bounded } from '../calls/waits.js';
+import { sleep } from '../calls/waits.js';
 import { retained } from '../calls/ownership.js';
-import { afterCommit, isUsable, type Known, messageOf } from './stm-known.js';
 
 /** What each level promises: all reads as of one revision; what may not have changed until then. */
 const ISOLATIONS = {
@@ -56,11 +54,6 @@ const ISOLATIONS = {
   repeatableReads: { isSnapshot: false, comparesReads: true, comparesWrites: false },
   readCommitted: { isSnapshot: false, comparesReads: false, comparesWrites: false },
 } as const;
-
-/** A retry delays the next one at most this long, because its function may hang or wait for that one. */
-const RETRY_PATIENCE_MS = 1000;
-/** By each retry that does not write. If they conflict after all, the cost stays linear. */
-const RETRIES_RELEASED = 4;
 
 const STM_CHECKS = {
   isolation: oneOf(Object.keys(ISOLATIONS)),
@@ -90,10 +83,13 @@ export interface Stm {
   delete(key: Key): void;
 }
 
-/** A success has the values that are certain afterwards. A conflict has the revision at which it was found. */
-type Committed =
-  | { readonly revision: number; readonly known: Known | undefined }
-  | { readonly revision: number; readonly conflict: readonly Read[] };
+/** Values as of one revision, for a run that is not the first. */
+interface Known {
+  readonly revision: number;
+  readonly found: ReadonlyMap<string, KeyValue | undefined>;
+}
+
+type Committed = { readonly revision: number } | { readonly conflict: readonly Read[] };
 
 interface Read {
   readonly key: Key;
@@ -104,21 +100,6 @@ interface Write {
   readonly key: Key;
   readonly operation: Operation<unknown>;
   readonly kv: KeyValue | undefined;
-  readonly message: Message | undefined;
-}
-
-/** A write whose commit fails if its key has changed after the revision `seenAt`. */
-interface GuardedWrite {
-  readonly key: Key;
-  readonly seenAt: number;
-}
-
-/** Called when the application's function has returned. */
-type OnWorked = (run: Run) => void;
-
-/** The values that the last retry for a key left, if it succeeded. They save the next one a round trip. */
-interface Handover {
-  known?: Known | undefined;
 }
 
 export async function runStm<Result>(
@@ -130,42 +111,13 @@ export async function runStm<Result>(
   const options = checkOptions(given, STM_CHECKS);
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
   let reads: readonly Read[] = [];
-  let writes: readonly GuardedWrite[] = [];
-  let failedAt = 0;
-  const runOnce = async (
-    handover: Handover = {},
-    onWorked?: OnWorked,
-  ): Promise<StmResult<Result> | undefined> => {
-    options.signal?.throwIfAborted();
-    const keys = reads.map(({ key }) => space.key(key));
-    const known = isUsable(handover.known, keys, failedAt)
-      ? handover.known
-      : await fetch(kv, space, reads, options);
-    const run = new Run(kv, space, options, known);
-    let result: Result;
-    let committed: Committed;
-    try {
-      result = await work(run);
-      onWorked?.(run);
-      committed = await run.commit();
-    } finally {
-      handover.known = undefined;
-    }
-    if ('known' in committed) {
-      handover.known = committed.known;
-      return { result, revision: committed.revision };
-    }
-    reads = committed.conflict;
-    failedAt = committed.revision;
-    writes = await run.guardedWrites();
-    return undefined;
-  };
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
     try {
-      const key = attempt === 1 ? undefined : await contendedKey(kv, space, writes, options);
-      const outcome =
-        key === undefined ? await runOnce() : await retryInOrder(caller, key, options, runOnce);
-      if (outcome !== undefined) return outcome;
+      const run = new Run(kv, space, options, await fetch(kv, space, reads, options));
+      const result = await work(run);
+      const committed = await run.commit();
+      if ('revision' in committed) return { result, revision: committed.revision };
+      reads = committed.conflict;
     } catch (error) {
       // The revision that this run reads at was compacted meanwhile: a newer one will do.
       if (!(error instanceof EtcdError) || error.reason !== 'compacted') throw error;
@@ -174,48 +126,6 @@ export async function runStm<Result>(
   }
   const message = `etcdclient: the transaction conflicted with concurrent writes in all ${attemptsMax} attempts`;
   throw new EtcdError({ code: Code.aborted, message, reason: 'conflict' });
-}
-
-/**
- * The retries of one client for one key would mostly conflict with each other. Once one of them
- * leaves the key unchanged, as in get-or-create, the next ones probably do too, and need not wait.
- */
-function retryInOrder<Outcome>(
-  caller: Caller,
-  key: string,
-  { signal }: RequestOptions,
-  retry: (handover: Handover, onWorked: OnWorked) => Promise<Outcome>,
-): Promise<Outcome> {
-  return new Promise((resolve, reject) => {
-    const attempt = async (release: () => void, handover: Handover): Promise<void> => {
-      let isWritten = false;
-      await retry(handover, (run) => {
-        isWritten = run.hasWritten(key);
-      }).then(resolve, reject);
-      if (isWritten) return;
-      for (let i = 0; i < RETRIES_RELEASED; i++) release();
-    };
-    const patience = { timeoutMs: RETRY_PATIENCE_MS };
-    const start = (release: () => void, handover: Handover): Promise<void> =>
-      bounded(caller, attempt(release, handover), patience).catch(() => undefined);
-    caller.order.run(`stm ${key}`, signal, start).catch(reject);
-  });
-}
-
-/** A written key that has changed. Runs that only read a changed key do not conflict with each other. */
-async function contendedKey(
-  kv: Kv,
-  space: KeySpace,
-  writes: readonly GuardedWrite[],
-  options: StmOptions,
-): Promise<string | undefined> {
-  if (writes.length === 1) return space.key(writes[0].key);
-  const current = await fetch(kv, space, writes, options);
-  for (const { key, seenAt } of writes) {
-    const bytes = space.key(key);
-    if ((current?.found.get(bytes)?.modRevision ?? 0) > seenAt) return bytes;
-  }
-  return undefined;
 }
 
 class Run implements Stm {
@@ -253,7 +163,7 @@ class Run implements Stm {
     const read = this.reads.get(bytes);
     if (read !== undefined) return read.found;
     const found = this.known?.found.has(bytes)
-      ? Promise.resolve(keyValueOf(this.known.found.get(bytes), this.space.prefix))
+      ? Promise.resolve(this.known.found.get(bytes))
       : this.read(key);
     this.reads.set(bytes, { key, found });
     return found;
@@ -262,19 +172,13 @@ class Run implements Stm {
   put(key: Key, value: Value, given?: { readonly lease?: LeaseLike | undefined }): void {
     const options = checkPutOptions(given, { lease: PUT_CHECKS.lease });
     const bytes = this.space.key(key);
-    const lease = leaseIdOf(options.lease);
-    const message = newKeyValue({ key: bytes, value: bytesOf(value), lease });
-    const kv = new KeyValue(message, this.space.prefix);
-    this.write(bytes, { key, operation: put(key, value, options), kv, message });
+    const message = { key: bytes, value: bytesOf(value), lease: leaseIdOf(options.lease) };
+    const kv = new KeyValue(newKeyValue(message), this.space.prefix);
+    this.write(bytes, { key, operation: put(key, value, options), kv });
   }
 
   delete(key: Key): void {
-    this.write(this.space.key(key), {
-      key,
-      operation: del(key),
-      kv: undefined,
-      message: undefined,
-    });
+    this.write(this.space.key(key), { key, operation: del(key), kv: undefined });
   }
 
   async commit(): Promise<Committed> {
@@ -282,9 +186,8 @@ class Run implements Stm {
     const { isSnapshot, comparesReads } = this.isolation;
     const revision = (await this.snapshot)?.revision ?? 0;
     // Reads as of one revision are true together already.
-    if (this.writes.size === 0 && isSnapshot) return { revision, known: this.known };
+    if (this.writes.size === 0 && isSnapshot) return { revision };
     const reads = [...this.reads.values()];
-    const compared = comparesReads ? [...this.reads.keys()] : [];
     const conditions: Condition[] = this.writeConditions(revision);
     const seen = await Promise.all(reads.map(({ found }) => found));
     for (const [at, { key }] of comparesReads ? reads.entries() : []) {
@@ -297,24 +200,7 @@ class Run implements Stm {
       },
       this.options,
     );
-    if (!committed.succeeded) return { revision: committed.revision, conflict: reads };
-    const commit = { revision: committed.revision, compared, writes: this.writes };
-    return { revision: commit.revision, known: this.known && afterCommit(this.known, commit) };
-  }
-
-  hasWritten(bytes: string): boolean {
-    return this.writes.has(bytes);
-  }
-
-  async guardedWrites(): Promise<GuardedWrite[]> {
-    const revision = (await this.snapshot)?.revision ?? 0;
-    const guarded: GuardedWrite[] = [];
-    for (const [bytes, { key }] of this.writes) {
-      const read = this.reads.get(bytes);
-      if (read !== undefined) guarded.push({ key, seenAt: (await read.found)?.modRevision ?? 0 });
-      else if (this.isolation.comparesWrites) guarded.push({ key, seenAt: revision });
-    }
-    return guarded;
+    return committed.succeeded ? { revision: committed.revision } : { conflict: reads };
   }
 
   /** Nobody wrote after the snapshot what this run writes without having read it. */
@@ -344,19 +230,17 @@ class Run implements Stm {
   }
 }
 
-/** The newest values of keys that the last run used, in one request. */
+/** The newest values of what the last run read, in one request. */
 async function fetch(
   kv: Kv,
   space: KeySpace,
-  reads: readonly Pick<Read, 'key'>[],
+  reads: readonly Read[],
   { timeoutMs, signal, requireLeader }: StmOptions,
 ): Promise<Known | undefined> {
   if (reads.length === 0) return undefined;
   const options = { timeoutMs, signal, requireLeader };
   const { revision, results } = await kv.txn({ then: reads.map(({ key }) => get(key)) }, options);
-  const keys = reads.map(({ key }) => space.key(key));
-  const found = new Map(keys.map((key, at) => [key, messageOf(key, results[at])]));
-  return { revision, found, commits: 0 };
+  return { revision, found: new Map(reads.map(({ key }, at) => [space.key(key), results[at]])) };
 }
 
 /** Longer with each conflict, and by chance, so that rivals do not meet again. */

@@ -28,6 +28,8 @@ const leader = async (row) =>
 const user = ({ root, id }) => root.users.add(id, null);
 const role = ({ root, id }) => root.roles.add(id);
 const userAndRole = (row) => Promise.all([user(row), role(row)]);
+/** Each of the 30 calls retries at most once for each earlier commit, with two requests. */
+const STM_REQUESTS_MAX = 32;
 const ALL = { prefix: '' };
 
 /** A lock is tried on the caller's session too, because opening its own would hide ignored options. */
@@ -46,10 +48,9 @@ const locking = (acquire) => [
 function queueRows(type: string, open, enqueue) {
   const prepare = ({ c }) => enqueue(open(c), 'value');
   return {
-    [`${type}.enqueue`]: { requestsMax: 2, call: ({ c, b, o }) => enqueue(open(c), b('value'), o) },
-    [`${type}.dequeue`]: { requestsMax: 2, prepare, call: ({ c, o }) => open(c).dequeue(o) },
+    [`${type}.enqueue`]: { call: ({ c, b, o }) => enqueue(open(c), b('value'), o) },
+    [`${type}.dequeue`]: { prepare, call: ({ c, o }) => open(c).dequeue(o) },
     [`${type}.tryDequeue`]: {
-      requestsMax: 3,
       prepare,
       call: ({ c, o }) => found(open(c).tryDequeue(o)),
     },
@@ -164,11 +165,11 @@ export const GRPC_CALLS = {
   },
   'Client.stm': [
     {
-      requestsMax: 4,
+      requestsMax: STM_REQUESTS_MAX,
       call: ({ c, o }) => c.stm(async (stm) => stm.put('n', `${await stm.get('n')}.`), o),
     },
     {
-      requestsMax: 6,
+      requestsMax: STM_REQUESTS_MAX,
       call: ({ c, o, id }) =>
         c.stm(async (stm) => stm.put('n', `${await stm.get(id)}${await stm.get('n')}`), o),
     },
