@@ -23,7 +23,6 @@ import { EndpointHealth } from './endpoint-health.js';
 import { EndpointSilence } from './endpoint-silence.js';
 import type { Endpoint } from '../calls/endpoint.js';
 import { CLOSED } from '../calls/statuses.js';
-import { DeadConnections } from './dead-connections.js';
 
 /** The minimum interval of keepalive pings; servers disconnect clients that ping more (gRPC: 10 s). */
 const CLIENT_PING_INTERVAL_MS_MIN = 10_000;
@@ -55,7 +54,6 @@ export class Balance {
   readonly shared: ChannelShared;
   readonly health: EndpointHealth;
   private readonly silence: EndpointSilence;
-  private readonly dead: DeadConnections<GrpcChannel> | undefined;
   private links: Link[];
   /** Out of use, with calls that still run. */
   private retired: Link[] = [];
@@ -78,24 +76,10 @@ export class Balance {
       host: options.host,
       channels,
       moveCalls: (address) => this.health.moveCalls(new Set([address])),
+      greet: (channel, done) =>
+        this.links.filter((link) => link.ready() === channel)[0].dialOnce(done),
     });
     this.links = options.endpoints.map((endpoint) => new Link(this, endpoint));
-    if (!('keepalive' in keepaliveOf(options))) return;
-    this.dead = new DeadConnections({
-      timers: options.host.timers,
-      channels,
-      dial: (channel, done) =>
-        this.linkOf(channel)?.dialOnce(done) ?? options.host.timers.after(0, () => done(false)),
-      replace: (channel) => {
-        if (this.linkOf(channel) === undefined) return;
-        channel.drain();
-        this.health.moveCalls(new Set([channel.address]));
-      },
-    });
-  }
-
-  private linkOf(channel: GrpcChannel): Link | undefined {
-    return this.links.find((link) => link.ready() === channel);
   }
 
   get endpointCount(): number {
@@ -111,11 +95,10 @@ export class Balance {
   /** The next ready channel in turn; undefined: none is ready. */
   pick(tried?: Tried): GrpcChannel | undefined {
     if (!this.hasBegun) this.begin();
-    this.silence.onCall();
     const channel = this.find(tried, true) ?? this.find(tried, false);
     if (channel !== undefined) {
       tried?.add(channel.address);
-      this.dead?.onCall(channel);
+      this.silence.onCall(channel);
     }
     if (channel !== undefined || tried === undefined || tried.size === 0) return channel;
     tried.clear();
@@ -176,8 +159,7 @@ export class Balance {
   close(): void {
     this.isClosed = true;
     this.health.setEnabled(false);
-    this.silence.setEnabled(false);
-    this.dead?.close();
+    this.silence.close();
     for (const link of [...this.links, ...this.retired]) link.close();
     for (const waiting of [...this.waiting]) waiting.end(undefined, CLOSED);
     this.shared.callWheel.close();
@@ -188,7 +170,7 @@ export class Balance {
     this.hasBegun = true;
     if (this.isClosed || this.links.length === 0) return;
     this.health.setEnabled(this.links.length > 1);
-    this.silence.setEnabled(this.links.length > 1 && 'keepalive' in keepaliveOf(this.options));
+    if ('keepalive' in keepaliveOf(this.options)) this.silence.start(this.links.length);
     // The first to be ready gets the first call, and of a thousand etcdctl each makes but one.
     const first = this.links.length > 1 ? this.options.host.random.below(this.links.length) : 0;
     for (const link of [...this.links.slice(first), ...this.links.slice(0, first)]) link.connect();

@@ -6,17 +6,19 @@ import { type Network, NetworkError } from '../../host/host.js';
 import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { EndpointSilence } from './endpoint-silence.js';
 
-/** Two endpoints. Dials end with `dialError`, or succeed. */
-function setUp(dialError?: string) {
+/** Dials end with `dialError`, or succeed. */
+function setUp(dialError?: string, hosts = ['a', 'b']) {
   const time = new VirtualTime();
   const startUs = time.monotonicUs();
   const events: string[] = [];
   const note = (event: string) => events.push(`${(time.monotonicUs() - startUs) / 1000} ${event}`);
-  const channels = ['a', 'b'].map((host) => {
+  const channels = hosts.map((host) => {
     const address = { kind: 'tcp', host, port: 2379 } as const;
     const channel = {
       ...{ address, remote: address, readCount: 0, roundTripMs: 1, hasCalls: false, isUp: true },
       sentBytes: 0,
+      greets: false,
+      drain: () => note(`drain ${channels.splice(channels.indexOf(channel), 1)[0].address.host}`),
       probe: () => time.after(1, () => channel.isUp && channel.readCount++),
       abort: () => note(`abort ${channels.splice(channels.indexOf(channel), 1)[0].address.host}`),
     };
@@ -31,9 +33,10 @@ function setUp(dialError?: string) {
     host: { timers: time, network: { connect } as Network },
     channels: () => [...channels],
     moveCalls: () => note('move'),
+    greet: ({ greets }, done) => note('greet') && time.after(10, () => done(greets)),
   });
-  silence.setEnabled(true);
-  silence.onCall();
+  silence.start(hosts.length);
+  silence.onCall(channels[0]);
   return { time, events, silence, a: channels[0], b: channels[1] };
 }
 
@@ -108,9 +111,56 @@ test('30 s after the last call, only connections with calls are probed', () => {
   a.hasCalls = false;
   time.advance(1000);
   assert.deepEqual(probesIn(5000), [0, 0]);
-  silence.onCall();
+  silence.onCall(b);
   assert.ok(probesIn(1100)[1] > 0);
-  silence.setEnabled(false);
-  silence.onCall();
+  silence.close();
+  silence.onCall(b);
   assert.deepEqual(probesIn(5000), [0, 0]);
+});
+
+const REPLACED = '1750 greet, 1860 drain a, 1860 move';
+const change =
+  (fields) =>
+  ({ a }) =>
+    Object.assign(a, fields);
+
+for (const [name, atMs, act, expected] of [
+  ['further calls', 1000, ({ silence, a }) => silence.onCall(a), REPLACED],
+  ['a response', 100, change({ readCount: 1 }), ''],
+  ['a late response', 1700, change({ readCount: 1 }), ''],
+  ['a response just after the greeting', 1850, change({ readCount: 1 }), '1750 greet'],
+  ['a server that is down', 100, change({ greets: false }), '1750 greet, 3250 greet'],
+  ['an upload', 100, change({ sentBytes: 200_000 }), '3250 greet'],
+  ['a long distance', 100, change({ roundTripMs: 1000 }), '3250 greet'],
+  ['a close during the dial', 1755, ({ silence }) => silence.close(), '1750 greet'],
+  ['a close after the greeting', 1800, ({ silence }) => silence.close(), '1750 greet'],
+  ['a lost connection', 1800, ({ a }) => a.abort(), '1750 greet, 1800 abort a'],
+]) {
+  test(`the only connection is silent: ${name}`, () => {
+    const stage = setUp(undefined, ['a']);
+    Object.assign(stage.a, { isUp: false, greets: true });
+    stage.time.after(atMs, () => act(stage));
+    stage.time.advance(3300);
+    assert.equal(stage.events.join(', '), expected);
+  });
+}
+
+test('the only endpoint gets one probe for a call without a response', () => {
+  const { time, a } = setUp(undefined, ['a']);
+  a.hasCalls = true;
+  time.advance(60_000);
+  assert.equal(a.readCount, 1);
+});
+
+test('if all connections are silent, the next call replaces them together', () => {
+  const { time, events, silence, a, b } = setUp();
+  for (const channel of [a, b])
+    Object.assign(channel, { isUp: false, greets: true, readCount: 1, sentBytes: 1e6 });
+  time.advance(5100);
+  silence.onCall(b);
+  time.advance(1000);
+  assert.equal(
+    events.join(', '),
+    '5250 greet, 5250 greet, 5360 drain a, 5360 move, 5360 drain b, 5360 move',
+  );
 });

@@ -7,6 +7,9 @@
 //
 // Time counts in ticks, and only while another endpoint responds. A blocked event loop or an outage
 // of the client's own network is therefore not held against any endpoint.
+//
+// If none responds, the connections may be dead while the servers are fine, as after a NAT timeout.
+// A connection is then drained if it stays silent although its server greets a new one.
 
 import { type Address, type Host, NetworkError, type TimerHandle } from '../../host/host.js';
 import type { GrpcChannel } from '../../rpc/grpc/grpc-channel.js';
@@ -15,6 +18,10 @@ const TICK_MS = 250;
 /** Counted from the probe, which follows the last received byte by up to two ticks. */
 const DIAL_TICKS = 2;
 const LEAVE_TICKS = 4;
+/** While all endpoints are silent. A server that pauses for less gets no new connections. */
+const GREET_TICKS = 5;
+/** A server that resumes from a pause may serve the new connection first. */
+const GREETED_WAIT_MS = 100;
 /** Probes and dials may queue behind an upload. It is assumed to leave at 1 Mbit/s or more. */
 const UPLOAD_BYTES_PER_TICK = 32_768;
 const UPLOAD_TICKS_MAX = 40;
@@ -25,7 +32,15 @@ const UNREACHABLE = ['ETIMEDOUT', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'E
 
 export type ProbedChannel = Pick<
   GrpcChannel,
-  'address' | 'remote' | 'readCount' | 'sentBytes' | 'roundTripMs' | 'hasCalls' | 'probe' | 'abort'
+  | 'address'
+  | 'remote'
+  | 'readCount'
+  | 'sentBytes'
+  | 'roundTripMs'
+  | 'hasCalls'
+  | 'probe'
+  | 'abort'
+  | 'drain'
 >;
 
 export interface SilencePorts {
@@ -33,6 +48,8 @@ export interface SilencePorts {
   /** Those that are ready. */
   readonly channels: () => readonly ProbedChannel[];
   readonly moveCalls: (address: Address) => void;
+  /** Connects to the channel's endpoint once more, and reports whether the server has greeted. */
+  readonly greet: (channel: ProbedChannel, done: (isGreeted: boolean) => void) => TimerHandle;
 }
 
 /** The time since a channel last received something. */
@@ -51,6 +68,10 @@ export class EndpointSilence {
   private silences: Silence[] = [];
   private timer: TimerHandle | undefined = undefined;
   private readonly uploads = new WeakMap<ProbedChannel, { sentBytes: number; ticks: number }>();
+  /** A channel's counters at the first call after its last received byte. */
+  private readonly calls = new WeakMap<ProbedChannel, { readCount: number; sentBytes: number }>();
+  private readonly greetings = new Map<ProbedChannel, TimerHandle>();
+  private hasSeveralEndpoints = false;
   private unusedTicks = 0;
   private isEnabled = false;
 
@@ -58,19 +79,32 @@ export class EndpointSilence {
     this.ports = ports;
   }
 
-  setEnabled(isEnabled: boolean): void {
-    this.isEnabled = isEnabled;
-    if (isEnabled) this.schedule();
-    else this.stop();
+  start(endpointCount: number): void {
+    this.isEnabled = true;
+    this.hasSeveralEndpoints = endpointCount > 1;
+    this.schedule();
   }
 
-  onCall(): void {
+  close(): void {
+    this.isEnabled = false;
+    this.timer?.cancel();
+    for (const step of this.greetings.values()) step.cancel();
+  }
+
+  // HOT: bench -- client.
+  onCall(channel: ProbedChannel): void {
+    const { readCount, sentBytes } = channel;
+    if (!this.isAwaited(channel)) this.calls.set(channel, { readCount, sentBytes });
     this.unusedTicks = 0;
     this.schedule();
   }
 
   isSilent(channel: ProbedChannel): boolean {
     return (this.silenceOf(channel)?.overdueTicks ?? 0) > 0;
+  }
+
+  private isAwaited(channel: ProbedChannel): boolean {
+    return this.calls.get(channel)?.readCount === channel.readCount;
   }
 
   private silenceOf(channel: ProbedChannel): Silence | undefined {
@@ -84,14 +118,11 @@ export class EndpointSilence {
     if (this.isEnabled) this.timer ??= this.ports.host.timers.after(TICK_MS, () => this.tick());
   }
 
-  private stop(): void {
-    this.timer?.cancel();
-    this.timer = undefined;
-  }
-
   private tick(): void {
     this.timer = undefined;
     const channels = this.ports.channels();
+    // With one endpoint, only a call without a response is worth a probe.
+    if (!this.hasSeveralEndpoints && !channels.some((channel) => this.isAwaited(channel))) return;
     const isInUse = ++this.unusedTicks < IN_USE_TICKS;
     if (isInUse || channels.some((channel) => channel.hasCalls)) this.schedule();
     for (const channel of channels) this.estimateUpload(channel);
@@ -110,6 +141,32 @@ export class EndpointSilence {
       if (overdue.length < channels.length) this.escalate(silence);
       else silence.overdueTicks = 0;
     }
+    if (overdue.length === channels.length && overdue.some((silence) => this.blocksCall(silence)))
+      for (const silence of overdue) this.replaceIfDead(silence);
+  }
+
+  private blocksCall({ channel, readCount, probedTicks = 0 }: Silence): boolean {
+    const call = this.calls.get(channel);
+    if (call?.readCount !== readCount) return false;
+    const uploadTicks = Math.floor((channel.sentBytes - call.sentBytes) / UPLOAD_BYTES_PER_TICK);
+    return probedTicks >= GREET_TICKS + distanceTicks(channel) + uploadTicks;
+  }
+
+  private replaceIfDead({ channel, readCount }: Silence): void {
+    const { greetings, ports } = this;
+    const decide = (isGreeted: boolean): void => {
+      greetings.delete(channel);
+      if (!isGreeted || channel.readCount !== readCount || !ports.channels().includes(channel))
+        return;
+      channel.drain();
+      ports.moveCalls(channel.address);
+    };
+    const onDialed = (isGreeted: boolean): void => {
+      const waitMs = isGreeted ? GREETED_WAIT_MS : GREET_TICKS * TICK_MS;
+      const timer = ports.host.timers.after(waitMs, () => decide(isGreeted));
+      greetings.set(channel, timer);
+    };
+    if (!greetings.has(channel)) greetings.set(channel, ports.greet(channel, onDialed));
   }
 
   private estimateUpload(channel: ProbedChannel): void {
