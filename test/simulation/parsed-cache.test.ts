@@ -63,3 +63,24 @@ scenario(
     await assert.rejects(client.cache('c', { onInvalid }), /options.parse must be a function/);
   },
 );
+
+scenario('a protobuf decoder does not receive the key as a length', 1, async (_cluster, client) => {
+  // The signature and the bounds of the decoders that ts-proto and protobuf.js generate.
+  const Message = {
+    decode(input, length) {
+      const reader = { pos: 0, len: input.length };
+      const end = length === undefined ? reader.len : reader.pos + length;
+      return reader.pos < end ? { limit: input[1] } : {};
+    },
+  };
+  const withKey = (bytes, key) => ({ [key]: bytes[1] });
+  await client.kv.put('k', Uint8Array.of(8, 42));
+  const parsedBy = async (parse) => (await client.cache('k', { format: 'bytes', parse })).get('k');
+  const warn = mock.method(process, 'emitWarning', () => {});
+  assert.deepEqual(await parsedBy(Message.decode), { limit: 42 });
+  assert.deepEqual(await parsedBy(withKey), { k: 42 });
+  assert.equal(warn.mock.callCount(), 0);
+  await parsedBy(Message.decode.bind(Message));
+  assert.match(warn.mock.calls[0].arguments[0], /receives the key as its second argument/);
+  warn.mock.restore();
+});

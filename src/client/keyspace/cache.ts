@@ -18,7 +18,7 @@ import { read, readPages } from './reads.js';
 import { persistently, sleep, withDeadline } from '../calls/waits.js';
 import type { WatchEvent } from './watch.js';
 import { Watcher } from '../streams/watcher.js';
-import { CacheEntry } from './cache-entry.js';
+import { type CacheEntry, isSame, newEntry, readEntry } from './cache-entry.js';
 import { Listeners } from '../calls/listeners.js';
 import { newLifetime } from '../calls/signals.js';
 
@@ -99,7 +99,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     const { key: start, rangeEnd } = this.range;
     const isCached = bytes === start || (bytes > start && (rangeEnd === '\0' || bytes < rangeEnd));
     return isCached
-      ? this.entries.get(bytes)?.read()
+      ? readEntry(this.entries.get(bytes))
       : rejectArgument('key', 'in the cached range', key);
   }
 
@@ -111,7 +111,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   list(keys?: never): KeyValue[] {
     if (keys !== undefined) rejectArgument('keys', 'omitted: list() returns the whole cache', keys);
     this.signal.throwIfAborted();
-    return [...this.entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry.read());
+    return [...this.entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, kv]) => readEntry(kv));
   }
 
   /** Runs `listener` for each change, after its whole revision is applied. Returns an unsubscriber. */
@@ -146,10 +146,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   }
 
   toJSON(): object {
-    return {
-      revision: this.revision,
-      kvs: [...this.entries.values()].map((entry) => entry.read()),
-    };
+    return { revision: this.revision, kvs: [...this.entries.values()].map(readEntry) };
   }
 
   [Symbol.iterator](): Iterator<KeyValue> {
@@ -187,7 +184,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
       changes.push({ type: EventType.delete, kv: newKeyValue({ key, modRevision: revision }) });
     }
     for (const kv of stored.values()) {
-      if (!this.entries.get(kv.key)?.equals(kv)) changes.push({ type: EventType.put, kv });
+      if (!isSame(this.entries.get(kv.key), kv)) changes.push({ type: EventType.put, kv });
     }
     this.follow(revision, newest);
     this.apply(changes, revision);
@@ -225,8 +222,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   private verify(watcher: Watcher): void {
     const { entries, revision } = this;
     let minModRevision = 0;
-    for (const { message } of entries.values())
-      minModRevision = Math.max(minModRevision, message.modRevision);
+    for (const kv of entries.values()) minModRevision = Math.max(minModRevision, kv.modRevision);
     watcher.pause();
     this.verification?.cancel();
     const request = { ...this.range, revision, minModRevision };
@@ -235,7 +231,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
       const isIntact =
         response?.count === entries.size &&
         (entries.size === 0 || response.kvs.length > 0) &&
-        response.kvs.every((kv) => entries.get(kv.key)?.equals(kv));
+        response.kvs.every((kv) => isSame(entries.get(kv.key), kv));
       if (isIntact) watcher.resume();
       else this.reload();
     });
@@ -243,15 +239,15 @@ export class Cache extends Printable implements Iterable<KeyValue> {
 
   private apply(changes: readonly Change[], revision: number): void {
     const events = changes.map(({ type, kv: message = newKeyValue() }) => {
-      const entry = new CacheEntry(message, this.space.prefix);
+      const entry = newEntry(message, this.space.prefix);
       const previous = this.entries.get(message.key);
       if (type === EventType.put) this.entries.set(message.key, entry);
       else this.entries.delete(message.key);
       return () =>
         ({
           type: type === EventType.put ? 'put' : 'delete',
-          kv: entry.read(),
-          previous: previous?.read(),
+          kv: readEntry(entry),
+          previous: readEntry(previous),
         }) as CacheEvent;
     });
     if (revision !== this.revision) this.wake();

@@ -74,7 +74,7 @@ export class ParsedCache<Parsed> extends Printable implements Iterable<ParsedEnt
   constructor(cache: Cache, options: ParseOptions<Parsed>) {
     super();
     this.cache = cache;
-    this.options = options;
+    this.options = options.format === 'bytes' ? forDecoder(options) : options;
     this.signal = cache.signal;
     this.reporters.add(options.onInvalid ?? warnOfInvalid);
     this.apply(cache.list().map((kv) => ({ type: 'put', kv, previous: undefined })));
@@ -176,6 +176,22 @@ export class ParsedCache<Parsed> extends Printable implements Iterable<ParsedEnt
       return { key, kv, error };
     }
   }
+}
+
+/**
+ * The second parameter of a generated protobuf decoder is a length, and with the key it returns an empty
+ * message. Only its source tells it from a function that needs the key: it adds that parameter to `pos`.
+ */
+function forDecoder<Parsed>(options: ParseOptions<Parsed>): ParseOptions<Parsed> {
+  const { parse } = options;
+  if (/^[^(]*\(\w+,\s*(\w+)[,)].*\.pos\s*\+\s*\1\b/s.test(String(parse)))
+    return { ...options, parse: (bytes) => parse(bytes, undefined) };
+  if (parse.length > 1 && parse.name.endsWith('decode')) {
+    warnOnce(
+      'etcdclient: options.parse receives the key as its second argument; pass a protobuf decoder as (bytes) => Message.decode(bytes)',
+    );
+  }
+  return options;
 }
 
 function parseValue<Parsed>(

@@ -14,7 +14,7 @@ type Transport = 'network' | 'in-process' | 'web';
 
 const PASSWORD = 'the-password';
 const OVERWRITTEN = '#';
-/** With this many, a quadratic method exceeds every `requestsMax`. */
+/** With this many, a quadratic method exceeds `REQUESTS_MAX`. */
 const CONCURRENT_CALLS = 30;
 const REQUESTS_MAX = 14;
 /** Shorten it for a build in which many cells hang. */
@@ -258,6 +258,7 @@ const CASES = {
     cache.get('k').value.fill(0);
     const kv = cache.get('k');
     assert.equal(Buffer.from(kv.value).toString(), 'value');
+    assert.equal(kv.value, kv.value);
     assertOwnBytes(kv);
     assert.equal(Buffer.from(structuredClone(kv).value).toString(), 'value');
     assert.equal(cache.list()[0], kv);

@@ -25,6 +25,20 @@ const PROGRAMS = {
     assert.notEqual(await start('http://127.0.0.1:0'), first);
     assert.match(await start(first), /address already in use/);
     for (const worker of Object.values(cluster.workers)) worker.process.kill();`,
+  'reading a cache does not enlarge it': `require('node:v8').setFlagsFromString('--expose-gc');
+    const gc = require('node:vm').runInNewContext('gc');
+    const heapBytes = async () => {
+      await new Promise(setImmediate);
+      gc();
+      return process.memoryUsage().heapUsed;
+    };
+    const { client } = (await startEtcd()).unref();
+    await Promise.all(Array.from({ length: 500 }, (_, i) => client.kv.put('k' + i, 'value')));
+    const before = await heapBytes();
+    const caches = await Promise.all(Array.from({ length: 40 }, () => client.cache({ prefix: 'k' })));
+    for (const cache of caches) assert.ok(cache.list().every((kv) => kv.value.length === 5));
+    const bytesPerKey = ((await heapBytes()) - before) / (caches.length * 500);
+    assert.ok(bytesPerKey < 560, bytesPerKey + ' bytes per key');`,
   'withLock rejects after work that blocked for longer than the TTL': `const { client } = (await startEtcd()).unref();
     const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2001);
     await assert.rejects(client.withLock('a', block, { ttlSeconds: 2 }), { reason: 'leaseNotFound' });
