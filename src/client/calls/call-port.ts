@@ -54,12 +54,14 @@ export interface CallPort {
   readonly endpointCount?: number;
   unary(target: Target, request: Uint8Array, options: CallOptions, done: UnaryDone): ClientCall;
   stream(path: string, options: StreamOptions, events: ClientStreamEvents): ClientStream;
-  /** Whether a refusal is about our token, and the next call will bring another. */
-  renewsToken(status: GrpcStatus): boolean;
+  /** Whether the token was rejected, and a new one may help. `isRepeated`: new ones were rejected too. */
+  renewsToken(status: GrpcStatus, isRepeated?: boolean): boolean;
 }
 
 /** What a client stands on: its connections, or the member that lives in the same program. */
 export interface ClientPort extends CallPort {
+  /** The application has stopped the embedded server. */
+  readonly isStopped?: boolean;
   /** For who reads it: where no member could be reached, also why. */
   errorOf(status: ClientStatus): EtcdError;
   setEndpoints(endpoints: readonly Endpoint[]): void;

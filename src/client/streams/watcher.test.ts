@@ -37,8 +37,8 @@ class Port implements CallPort {
     };
   }
 
-  renewsToken({ message }: GrpcStatus): boolean {
-    return message === Errors.invalidAuthToken.message;
+  renewsToken({ message }: GrpcStatus, isRepeated: boolean): boolean {
+    return !isRepeated && message === Errors.invalidAuthToken.message;
   }
 }
 

@@ -30,7 +30,7 @@ import { type KnownChange, type WatchHeader, WatchHistory } from './watch-histor
 import type { ClientStatus } from '../calls/etcd-error.js';
 
 const PATH = '/etcdserverpb.Watch/Watch';
-/** Tokens that are tried in a row: two members may have forgotten us. */
+/** New tokens that a watch tries before it has begun: two members may have lost theirs. */
 const TOKENS_MAX = 2;
 const PROGRESS = encodeWatchRequest(
   newWatchRequest({ progressRequest: newWatchProgressRequest() }),
@@ -180,7 +180,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   }
 
   private renewsToken(status: GrpcStatus): boolean {
-    return this.refusedTokens++ < TOKENS_MAX && this.port.renewsToken(status);
+    return this.port.renewsToken(status, !this.hasBegun && this.refusedTokens++ >= TOKENS_MAX);
   }
 
   private reopen(): void {
@@ -234,7 +234,6 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
     this.isEstablished = true;
     this.tried.clear();
     this.failures = 0;
-    this.refusedTokens = 0;
     if (this.nextRevision === 0) this.nextRevision = (response.header?.revision ?? 0) + 1;
     this.history.recordRevision(Math.min(this.nextRevision - 1, response.header?.revision ?? 0));
     for (let i = 0; i < this.questions; i++) this.stream?.send(PROGRESS);

@@ -50,8 +50,8 @@ export async function fetchAccount(
 }
 
 /**
- * The temporary error of a function that has failed. That includes a rejected login after a
- * successful one, because a new password can reach the server before it reaches the application.
+ * The temporary error of a function that has failed. That includes rejected credentials after
+ * valid ones, because a change can reach the server before it reaches the application.
  */
 export function accountFailure(cause: unknown): EtcdError {
   const message = `etcdclient: the function in options.account failed: ${(cause as Error)?.message ?? cause}`;

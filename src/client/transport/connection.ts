@@ -67,11 +67,11 @@ export class Connection implements ClientPort {
     return this.access.balance.endpointCount;
   }
 
-  renewsToken(status: GrpcStatus): boolean {
+  renewsToken(status: GrpcStatus, isRepeated = false): boolean {
     const { credentials } = this.access;
     if (!credentials.refuses(status)) return false;
     credentials.forget();
-    return true;
+    return !isRepeated || credentials.temporaryFailure(status) !== undefined;
   }
 
   errorOf(status: GrpcStatus): EtcdError {

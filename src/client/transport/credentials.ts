@@ -45,7 +45,8 @@ export class Credentials {
   /** The provider has been called again for the login in progress. */
   private isSecondLogin = false;
   private isLoggingIn = false;
-  private hasLoggedIn = false;
+  /** A login or a call has succeeded. */
+  wasAccepted = false;
   /** A call waits for a token first. */
   isMissing = true;
   /** One object as long as it says the same. */
@@ -88,6 +89,12 @@ export class Credentials {
    */
   wasOvertaken(status: GrpcStatus): boolean {
     return !this.hasGivenToken && status.message === Errors.authOldRevision.message;
+  }
+
+  /** A rejection is temporary if the account function has returned valid credentials before. */
+  temporaryFailure(status: GrpcStatus, isRejected = this.refuses(status)): EtcdError | undefined {
+    if (!isRejected || this.provider === undefined || !this.wasAccepted) return undefined;
+    return accountFailure(new EtcdError(status));
   }
 
   forget(): void {
@@ -195,13 +202,14 @@ export class Credentials {
       this.logIn(channel, true);
       return;
     }
-    if (isRejected && this.provider !== undefined && this.hasLoggedIn) {
-      this.endLogin(undefined, accountFailure(new EtcdError(status)));
+    const failure = this.temporaryFailure(status, isRejected);
+    if (failure !== undefined) {
+      this.endLogin(undefined, failure);
       return;
     }
     const hasNone = status.message === Errors.authNotEnabled.message;
     const isDone = status.code === Code.ok || hasNone;
-    this.hasLoggedIn ||= isDone;
+    this.wasAccepted ||= isDone;
     if (hasNone) this.setToken('');
     else if (isDone) this.setToken(decodeAuthenticateResponse(message).token);
     if (isDone) this.endLogin(channel, status);

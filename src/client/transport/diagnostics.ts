@@ -41,7 +41,7 @@ export function withDiagnostics(port: ClientPort): ClientPort {
       };
       return opaque(port.stream(path, options, { ...events, onStatus }));
     },
-    renewsToken: (status) => port.renewsToken(status),
+    renewsToken: (status, isRepeated) => port.renewsToken(status, isRepeated),
     errorOf: (status) => port.errorOf(status),
     setEndpoints: (endpoints) => port.setEndpoints(endpoints),
     close: () => port.close(),

@@ -107,7 +107,9 @@ export class LaterStream implements ClientStream {
     const mayRetry =
       isUnseen || (isFromLearner(status) && endpointCount > 1) || this.renewsToken(status);
     if (!mayRetry || --this.retriesLeft <= 0) {
-      this.end(status);
+      // After a response, the token has only expired.
+      const failure = this.retriesLeft > 0 && this.access.credentials.temporaryFailure(status);
+      this.end(failure || status);
       return;
     }
     this.stream = undefined;

@@ -53,7 +53,7 @@ export class ProcessHold {
           },
         });
       },
-      renewsToken: (status) => port.renewsToken(status),
+      renewsToken: (status, isRepeated) => port.renewsToken(status, isRepeated),
       errorOf: (status) => port.errorOf(status),
       setEndpoints: (endpoints) => port.setEndpoints(endpoints),
       close: () => port.close(),

@@ -121,7 +121,7 @@ export class RetriedCall implements ClientCall {
       if (credentials.metadata === this.sentWith) credentials.forget();
       this.begin();
     } else if (this.sendings < CLIENT_RETRIES_MAX && this.mayRepeat(status)) this.repeat();
-    else this.end(status, EMPTY_BYTES);
+    else this.end(credentials.temporaryFailure(status) ?? status, EMPTY_BYTES);
   }
 
   private mayRepeat(status: GrpcStatus): boolean {
@@ -153,6 +153,7 @@ export class RetriedCall implements ClientCall {
   private end(status: GrpcStatus, message: Uint8Array): void {
     const { done } = this;
     this.done = undefined;
+    this.access.credentials.wasAccepted ||= status.code === Code.ok;
     done?.(status, message);
   }
 }

@@ -37,7 +37,11 @@ export function gatewayPort(gateway: Gateway): ClientPort {
       return { cancel: () => controller.abort(new EtcdError(CANCELED)) };
     },
     stream: (path, _options, events) => new SocketStream(gateway, routeOf(path), events),
-    renewsToken: (status) => gateway.renewsToken(new EtcdError(status)),
+    renewsToken(status, isRepeated) {
+      const error = new EtcdError(status);
+      if (!gateway.renewsToken(error)) return false;
+      return !isRepeated || gateway.temporaryFailure(error) !== undefined;
+    },
     errorOf: (status) => (status instanceof EtcdError ? status : new EtcdError(status)),
     setEndpoints() {
       throw invalidArgument('the endpoints of a web client are fixed');

@@ -37,8 +37,8 @@ export class Gateway {
   lastError: unknown;
   private account: Account | AccountProvider | undefined;
   private loggingIn: Promise<void> | undefined;
-  /** The function that has given valid credentials before. */
-  private provenAccount: AccountProvider | undefined;
+  /** The account of the last call that succeeded. */
+  private provenAccount: Account | AccountProvider | undefined;
   private url: string | undefined;
   private choosing: Promise<void> | undefined;
   private timer: TimerHandle | undefined;
@@ -63,6 +63,12 @@ export class Gateway {
     if (!hasReason(error, 'invalidAuthToken', 'authOldRevision', 'userEmpty')) return false;
     if (sentToken === this.token) this.token = undefined;
     return true;
+  }
+
+  /** A rejection is temporary if the account function has returned valid credentials before. */
+  temporaryFailure(rejection: EtcdError): EtcdError | undefined {
+    const isProven = typeof this.account === 'function' && this.account === this.provenAccount;
+    return isProven ? accountFailure(rejection) : undefined;
   }
 
   /** Also aborts on the timeout, the signal and `close`. The owner aborts it when it is done. */
@@ -131,6 +137,7 @@ export class Gateway {
     read: (response: Response) => Promise<Result>,
     needsToken = true,
   ): Promise<Result> {
+    const { account } = this;
     let hasNewToken = false;
     for (let failures = 0; ; failures++) {
       const url = await this.ready(signal, needsToken);
@@ -140,13 +147,16 @@ export class Gateway {
       try {
         const result = await read(await post(url, call, token, attempt.signal));
         this.lastError = undefined;
+        this.provenAccount = account;
         return result;
       } catch (cause) {
         const error = asEtcdError(attempt.signal.reason ?? cause);
         attempt.abort();
         this.report(url, error);
         signal.throwIfAborted();
-        if (!hasNewToken && this.renewsToken(error, token)) hasNewToken = true;
+        const isRejected = this.renewsToken(error, token);
+        if (isRejected && hasNewToken) throw this.temporaryFailure(error) ?? error;
+        if (isRejected) hasNewToken = true;
         else if (call.requireLeader && error.reason === 'noLeader') throw error;
         else if (call.isRepeatable && error.code === Code.unavailable)
           await pause(failures, signal);
@@ -183,10 +193,8 @@ export class Gateway {
         return this.tokenOf(account, login.signal);
       });
       if (account === this.account) this.token = token;
-      if (typeof account === 'function') this.provenAccount = account;
     } catch (error) {
-      const isOutdated = account === this.provenAccount && hasReason(error, 'authFailed');
-      throw isOutdated ? accountFailure(error) : error;
+      throw hasReason(error, 'authFailed') ? (this.temporaryFailure(error) ?? error) : error;
     } finally {
       login.abort();
       this.loggingIn = undefined;

@@ -54,6 +54,29 @@ for (const [name, library] of Object.entries({ grpc, web })) {
     assert.equal((await next).value.events.length, 1);
   });
 
+  test(`${name}: a new token that arrives late is a temporary failure`, async (t) => {
+    const connect = await startSecured(t);
+    using admin = connect(grpc, { user: 'root', password: 'first' });
+    const logIn = () => admin.rpc.auth.authenticate({ name: 'root', password: 'first' });
+    let { token } = await logIn();
+    let calls = 0;
+    using client = connect(library, () => {
+      calls++;
+      return { token };
+    });
+    const { revision } = await client.kv.put('k', 'v');
+    await admin.users.changePassword('root', 'first');
+    await assert.rejects(client.kv.get('k'), (error) => {
+      assert.deepEqual([error.reason, error.cause?.reason], ['accountFailed', 'invalidAuthToken']);
+      return true;
+    });
+    if (library === web && globalThis.WebSocket === undefined) return;
+    const next = client.watch('k', { fromRevision: revision })[Symbol.asyncIterator]().next();
+    await eventually(() => assert.ok(calls > 6));
+    ({ token } = await logIn());
+    assert.equal((await next).value.events.length, 1);
+  });
+
   test(`${name}: a function that fails is called again by the next call`, async (t) => {
     const connect = await startSecured(t);
     const cause = new Error('no such file');
