@@ -32,7 +32,7 @@ const SUITES: Readonly<Record<string, string>> = {
   soak: 'real clients on long-lived connections, for half an hour',
   du: 'key usage scans',
   console: 'the web console on a large database',
-  client: 'the client library',
+  client: 'the client library beside the last release and etcd3',
   gateway: 'the JSON gateway',
 };
 

@@ -1,10 +1,10 @@
 // The client library beside `etcd3` of npm: the same puts and gets on one server of ours, in turn,
 // each turn in a process of its own, so that its CPU time is that of the library.
 //
-//   npm run bench -- client [--seconds 3 --rounds 2]
+//   npm run bench -- client [--seconds 3 --rounds 2 --release COMMIT --scenarios throughput,mixed-stm]
 //
 // A hundred requests are always open, on the one connection that each library makes by itself.
-// Ratios of one run count.
+// Ratios of one run count. The other scenarios, in bench/client, compare the library with a release.
 
 import { execFile } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
@@ -12,7 +12,10 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Etcd3 } from 'etcd3';
 import { Client } from '../../src/client/client.js';
-import { dataFolder, parseFlags } from '../load/command-line.js';
+import { PREVIOUS_RELEASE } from '../../test/harness/release-checkout.js';
+import { compareWithRelease } from '../client/comparison.js';
+import { SCENARIOS } from '../client/scenarios.js';
+import { dataFolder, parseFlags, selectScenarios } from '../load/command-line.js';
 import { pause } from '../load/rows.js';
 import { kindsOf, onServer } from '../load/scene-bench.js';
 
@@ -100,7 +103,7 @@ async function loadInProcess(turn: Turn): Promise<Figures> {
 
 async function compare(url: string, measuredMs: number, rounds: number): Promise<void> {
   await fill(url);
-  console.log('| Row | Library | ops/s | client CPU µs |\n|---|---|---|---|');
+  console.log('\n| Row | Library | ops/s | client CPU µs |\n|---|---|---|---|');
   for (const operation of Object.keys(OPERATIONS)) {
     const turns = Object.keys(LIBRARIES).map((name) => ({ name, figures: [] as Figures[] }));
     for (let round = 0; round < rounds; round++) {
@@ -135,10 +138,17 @@ const { values } = parseFlags({
   options: {
     seconds: { type: 'string', default: '3' },
     rounds: { type: 'string', default: '2' },
+    release: { type: 'string', default: PREVIOUS_RELEASE.commit },
+    scenarios: { type: 'string' },
     turn: { type: 'string' },
   },
 });
 if (values.turn === undefined) {
+  const names = selectScenarios(values.scenarios, [...Object.keys(SCENARIOS), 'throughput']);
+  const compared = names.filter((name) => name in SCENARIOS);
+  if (compared.length > 0)
+    await compareWithRelease(values.release, compared, Number(values.rounds));
+  if (!names.includes('throughput')) process.exit();
   const [kind] = kindsOf({ node: '--max-semi-space-size=16' }, false);
   await onServer([], ({ clientUrl }) =>
     compare(clientUrl, Number(values.seconds) * 1000, Number(values.rounds)),

@@ -11,7 +11,11 @@ export const PREVIOUS_RELEASE = { version: '0.7.0', commit: '398535d3' } as cons
 
 /** The path of the checkout. Undefined if git lacks the commit, as in a shallow clone. */
 export function previousRelease(): string | undefined {
-  const { commit } = PREVIOUS_RELEASE;
+  return checkoutOf(PREVIOUS_RELEASE.commit);
+}
+
+/** The same for any commit. */
+export function checkoutOf(commit: string): string | undefined {
   const checkout = join(ROOT, 'interop', 'bin', `etcd-ts-${commit}`);
   if (existsSync(checkout)) return checkout;
   const lookup = spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${commit}^{commit}`]);
