@@ -26,6 +26,7 @@ import { type Account, type AccountProvider, asAccountOption } from './transport
 import { type Endpoint, parseEndpoint, type TlsOptions } from './calls/endpoint.js';
 import { invalidArgument } from './calls/etcd-error.js';
 import { KeySpace } from './calls/keys.js';
+import { checkRawRelease } from './recipes/claim.js';
 import { Scope } from './scope.js';
 import { ResponseWatch } from './keyspace/watch.js';
 import { fromUtf8 } from '../base/bytes.js';
@@ -233,12 +234,13 @@ export class Client extends Scope {
     );
     caller.sharesBytes = SHARES_BYTES in Object(given);
     super(caller, new KeySpace(''));
+    caller.isClosed = () => this.closed.signal.aborted || connection.isStopped === true;
     this.tls = tls;
     this.connection = connection;
     this.hold = hold;
     const services = Object.entries(METHOD_TABLES).map(([service, table]) => [
       service,
-      caller.callsOf(checkedMethods(table)),
+      caller.callsOf(checkedMethods(table, checkRawRelease.bind(undefined, caller))),
     ]);
     this.rpc = Object.fromEntries(services);
     this.auth = new Auth(this.rpc.auth);

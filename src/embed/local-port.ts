@@ -74,6 +74,10 @@ export class LocalPort implements ClientPort {
     this.wheel = new DeadlineWheel({ clock: host.clock, timers: host.timers, tickMs: TICK_MS });
   }
 
+  get isStopped(): boolean {
+    return this.member === undefined && this.refusal === ENDED && this.cause === undefined;
+  }
+
   attach(member: ReachableMember): void {
     if (this.isClosed) return;
     this.cause = undefined;

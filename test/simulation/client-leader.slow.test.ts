@@ -2,14 +2,16 @@
 
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
+import { Code } from '../../src/base/errors.js';
+import { EtcdError } from '../../src/client/client.js';
 import { scenario, times } from './client-scenario.js';
 
 /** Each run lasts until the test ends it. */
-function candidate(client) {
+function candidate(client, name = 'e') {
   const stopping = new AbortController();
   const state = { runs: [], retries: [], stop: () => stopping.abort() };
   const done = client
-    .election('e')
+    .election(name)
     .runWhileLeader(
       'value',
       (leadership) => new Promise((end, fail) => state.runs.push({ leadership, end, fail })),
@@ -131,4 +133,118 @@ scenario('runs of two clients of one process do not overlap', 1, async (cluster,
   );
   await cluster.sleep(2000);
   assert.equal(elsewhere.runs.length, 1, 'the same name in another cluster');
+});
+
+async function warningsOf(action) {
+  const warn = mock.method(process, 'emitWarning', () => {});
+  await action().finally(() => warn.mock.restore());
+  return warn.mock.calls.map((call) => call.arguments[0]).join('\n');
+}
+
+async function compact(client) {
+  await times(5, () => client.kv.put('k', 'v'));
+  await client.kv.compact((await client.kv.put('k', 'v')).revision);
+}
+
+for (const history of ['whole', 'compacted']) {
+  scenario(`a reload leaves the lead to others: ${history} history`, 1, async (cluster, other) => {
+    const host = cluster.newHost('process');
+    const [old, early, late, closed] = await times(4, () => cluster.newClient('own', { host }));
+    const first = candidate(old, history);
+    await cluster.sleep(500);
+    const reloaded = [candidate(early, history)];
+    await cluster.sleep(500);
+    if (history === 'compacted') await compact(other);
+    old.close();
+    const warnings = await warningsOf(() => cluster.sleep(4000));
+    reloaded.push(candidate(late, history));
+    const abandoned = candidate(closed, history);
+    await cluster.sleep(500);
+    assert.equal(await other.kv.count({ prefix: history }), 2);
+    closed.close();
+    await abandoned.done;
+    const standby = candidate(other, history);
+    await cluster.sleep(30_000);
+    assert.equal(standby.runs.length, 1);
+    assert.match(warnings, /still running 3 s after its signal aborted/);
+    standby.stop();
+    standby.runs[0].end();
+    await cluster.sleep(3000);
+    assert.equal(reloaded.flatMap(({ runs }) => runs).length, 0);
+    first.runs[0].end();
+    await cluster.sleep(500);
+    assert.equal(reloaded.flatMap(({ runs }) => runs).length, 1);
+  });
+
+  scenario(`a run delays none on another cluster: ${history} history`, 1, async (cluster) => {
+    const host = cluster.newHost('process');
+    const old = cluster.newClient('own', { host });
+    const first = candidate(old);
+    await cluster.until(() => first.runs.length === 1);
+    old.close();
+    await cluster.start(1);
+    const client = cluster.newClient('own', { host, endpoints: cluster.members[1].endpoint });
+    if (history === 'compacted') await compact(client);
+    const { runs } = candidate(client);
+    await cluster.sleep(500);
+    assert.equal(runs.length, 1);
+  });
+}
+
+scenario('it warns of a function that returns while it leads', 1, async (cluster, client) => {
+  const warningsFor = (name, work) =>
+    warningsOf(async () => {
+      const stopping = new AbortController();
+      const done = client.election(name).runWhileLeader('v', work, { signal: stopping.signal });
+      await cluster.sleep(1500);
+      stopping.abort();
+      await done;
+      await cluster.sleep(5000);
+    });
+  assert.match(await warningsFor('timer', () => {}), /"timer".* returned while it was the leader/);
+  assert.equal(await warningsFor('resigns', (leadership) => leadership.resign()), '');
+  assert.equal(await warningsFor('stopped', () => cluster.sleep(2000)), '');
+});
+
+scenario("it rejects with another client's error", 1, async (cluster, client) => {
+  const other = cluster.newClient('other');
+  other.close();
+  const done = client.election('e').runWhileLeader('value', () => other.kv.get('k'));
+  await assert.rejects(done, { reason: 'closed' });
+});
+
+scenario('the code and reason of an error decide about a retry', 1, async (_cluster, client) => {
+  const isRetried = (code, reason) => {
+    const error = new EtcdError({ code: Code[code], reason, message: 'any text' });
+    const stopping = new AbortController();
+    const options = { signal: stopping.signal, onRetry: () => stopping.abort() };
+    return client
+      .election('e')
+      .runWhileLeader('value', () => Promise.reject(error), options)
+      .then(
+        () => stopping.signal.aborted || assert.fail('it resolved'),
+        (thrown) => assert.equal(thrown, error),
+      );
+  };
+  const retried = [];
+  for (const code of Object.keys(Code)) if (await isRetried(code)) retried.push(code);
+  assert.deepEqual(retried, [
+    'ok',
+    'canceled',
+    'deadlineExceeded',
+    'aborted',
+    'internal',
+    'unavailable',
+  ]);
+  for (const [code, reason] of [
+    ['unknown', 'lockLost'],
+    ['resourceExhausted', 'noSpace'],
+    ['aborted', 'conflict'],
+    ['outOfRange', 'compacted'],
+    ['dataLoss', 'restored'],
+    ['unauthenticated', 'accountFailed'],
+  ])
+    assert.ok(await isRetried(code, reason), reason);
+  for (const reason of ['closed', 'stopped', 'sessionClosed'])
+    assert.ok(!(await isRetried('canceled', reason)), reason);
 });

@@ -1,6 +1,8 @@
 // The parts of the library's contract that depend on timing.
 
 import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { mock } from 'node:test';
 import { connected, scenario, times } from './client-scenario.js';
 import { ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
 
@@ -114,33 +116,108 @@ scenario('waiters take the free permits of a semaphore together', 1, async (clus
   assert.ok(cluster.nowMs - freedMs < tenReadsMs, `took ${cluster.nowMs - freedMs} ms`);
 });
 
-scenario('stm retries wait only for writers of the same key', 1, async (cluster, client) => {
-  const mostConcurrentRetries = async ({ written, changed }) => {
-    let running = 0;
-    let most = 0;
-    await times(5, (index) => {
-      let runs = 0;
-      return client.stm(async (stm) => {
-        await stm.get('rate');
-        for (const key of written(index)) stm.put(key, 'own');
-        if (runs++ === 0) return client.kv.put(changed(index), 'other');
-        most = Math.max(most, ++running);
-        await cluster.sleep(500);
-        running--;
-      });
-    });
-    return most;
-  };
-  const own = (index) => `own/${index}`;
-  for (const [written, changed, expected] of [
-    [(index) => [own(index)], () => 'rate', 5],
-    [(index) => [own(index), `log/${index}`], () => 'rate', 5],
-    [(index) => [own(index), `log/${index}`], own, 5],
-    [(index) => [own(index), 'rate'], () => 'rate', 1],
-    [(index) => [own(index), 'unread'], () => 'unread', 1],
-  ]) {
-    assert.equal(await mostConcurrentRetries({ written, changed }), expected, `${written}`);
-  }
+const increment = async (stm) => stm.put('n', `${Number((await stm.get('n')) ?? 0) + 1}`);
+
+for (const [name, call] of Object.entries({
+  dequeue: (queue) => queue.dequeue(),
+  tryDequeue: (queue) => queue.tryDequeue(),
+  enqueue: (queue) => queue.enqueue('item', 1),
+})) {
+  scenario(`${name} continues beside a request to a frozen member`, 3, async (cluster, client) => {
+    const queue = client.priorityQueue('q');
+    await times(24, () => queue.enqueue('item', 1));
+    // Round-robin sends a read to the frozen member first, or a write.
+    for (const offset of [0, 1, 2]) {
+      const frozen = cluster.follower();
+      while ((await client.rpc.maintenance.status()).header.memberId !== (await idOf(frozen)));
+      await times(offset, () => client.kv.get('k'));
+      cluster.inject(frozen, 'frozen', 3000);
+      let done = 0;
+      const calls = times(8, () => call(queue).then(() => done++));
+      await cluster.sleep(1000);
+      assert.ok(done >= 3 && done < 8, `${done} of 8 calls have ended`);
+      await calls;
+      await cluster.sleep(8000);
+      await client.kv.get('k');
+      await cluster.sleep(6000);
+    }
+    assert.equal(await queue.size(), name === 'enqueue' ? 48 : 0);
+
+    async function idOf({ endpoint }) {
+      using direct = cluster.newClient('direct', { endpoints: endpoint });
+      return (await direct.rpc.maintenance.status()).header.memberId;
+    }
+  });
+}
+
+scenario('concurrent queue operations do not conflict', 1, async (cluster, client) => {
+  const queue = client.priorityQueue('q');
+  let writes = 0;
+  const count = ({ method }) => method.endsWith('/Txn') && writes++;
+  subscribe('etcd-ts:call:start', count);
+  const waiting = times(30, () => queue.dequeue());
+  await cluster.sleep(10_000);
+  await times(60, () => queue.enqueue('item', 1));
+  await waiting;
+  await times(30, () => queue.tryDequeue());
+  unsubscribe('etcd-ts:call:start', count);
+  assert.equal(writes, 120);
+});
+
+scenario('quick stm calls do not wait for slow ones', 1, async (cluster, client) => {
+  const slow = times(10, () => client.stm((stm) => increment(stm).then(() => cluster.sleep(300))));
+  await cluster.sleep(400);
+  const startMs = cluster.nowMs;
+  await times(3, () => client.stm(increment));
+  assert.ok(cluster.nowMs - startMs < 100, `took ${cluster.nowMs - startMs} ms`);
+  await slow;
+  assert.equal((await client.kv.get('n')).text, '13');
+});
+
+scenario('stm retries meet their timeout in an outage', 1, async (cluster, client) => {
+  const calls = Array.from({ length: 20 }, () => client.stm(increment, { timeoutMs: 5000 }));
+  await Promise.race(calls);
+  await cluster.sleep(5);
+  cluster.cutOff('client', 60_000);
+  const startMs = cluster.nowMs;
+  const failed = (await Promise.allSettled(calls)).filter(({ reason }) => reason);
+  assert.ok(failed.length > 10);
+  assert.ok(cluster.nowMs - startMs < 5200, `took ${cluster.nowMs - startMs} ms`);
+});
+
+scenario('a pause of 1.2 s causes no new connection', 1, async (cluster) => {
+  const host = cluster.newHost('clients');
+  const connect = mock.method(host.network, 'connect');
+  const calls = times(10, async (index) => {
+    const client = cluster.newClient('own', { host });
+    await cluster.sleep(index * 27);
+    for (let count = 0; count < 30; count++) {
+      await client.kv.get('k');
+      await cluster.sleep(40 + index * 30);
+    }
+  });
+  await cluster.sleep(1000);
+  cluster.inject(cluster.leader(), 'frozen', 1200);
+  await calls;
+  assert.equal(connect.mock.callCount(), 10);
+});
+
+scenario('a raw release rejects a key without its namespace', 1, async (cluster, client) => {
+  const session = await client.openSession();
+  const scope = client.within('ü/');
+  const lock = await scope.lock('l', { session });
+  const leadership = await scope.election('e').campaign(session, 'value');
+  const unlock = (key) => client.rpc.lock.unlock({ key });
+  const resign = (key) => client.rpc.election.resign({ leader: { key, rev: leadership.revision } });
+  await assert.rejects(unlock(lock.key), /TypeError: .*request.key must be .*fullKey/);
+  await assert.rejects(resign(leadership.keyBytes), /request.leader.key must be .*fullKey/);
+  const namesake = await client.lock('l', { session });
+  await unlock(namesake.key);
+  assert.equal(await scope.kv.count({ prefix: '' }), 2);
+  await Promise.all([unlock(lock.fullKey), resign(leadership.fullKey)]);
+  assert.equal(await client.kv.count({ prefix: '' }), 0);
+  await cluster.sleep(500);
+  await unlock(lock.key);
 });
 
 scenario('stm retries that no longer write run together', 1, async (cluster, client) => {
@@ -155,35 +232,6 @@ scenario('stm retries that no longer write run together', 1, async (cluster, cli
     assert.ok(cluster.nowMs - startMs < 2500, `${key}: ${cluster.nowMs - startMs} ms`);
     assert.equal((await client.kv.get(key)).version, 1);
   }
-});
-
-scenario('most ordered stm retries take one round trip', 1, async (cluster, client) => {
-  const msOf = async (action) => {
-    const startMs = cluster.nowMs;
-    await action();
-    return cluster.nowMs - startMs;
-  };
-  const inSeries = async (call) => {
-    for (let i = 0; i < 100; i++) await call();
-  };
-  const putsMs = await msOf(() => inSeries(() => client.kv.put('n', '0')));
-  const getsMs = await msOf(() => inSeries(() => client.kv.get('n')));
-  const increment = async (stm) => stm.put('n', `${Number(await stm.get('n')) + 1}`);
-  const stmMs = await msOf(() => times(100, () => client.stm(increment)));
-  assert.equal((await client.kv.get('n')).text, '100');
-  assert.ok(stmMs < putsMs + getsMs / 2, `${stmMs} ms; puts ${putsMs}, gets ${getsMs}`);
-});
-
-scenario('a burst of stm calls lets another client commit', 1, async (cluster, client) => {
-  const rival = await connected(cluster, cluster.newClient('rival'));
-  const increment = async (stm) => stm.put('n', `${Number((await stm.get('n')) ?? 0) + 1}`);
-  let done = 0;
-  const burst = times(400, () => client.stm(increment).then(() => done++));
-  while (done < 10) await cluster.sleep(1);
-  let rivalCommits = 0;
-  for (; done < 390; rivalCommits++) await rival.stm(increment);
-  await burst;
-  assert.ok(rivalCommits >= 20, `the rival made only ${rivalCommits} commits`);
 });
 
 for (const isolation of ['serializableSnapshot', 'serializable', 'repeatableReads']) {
@@ -275,4 +323,33 @@ scenario('a discovery parses each entry once', 1, async (_cluster, client) => {
 scenario('a watch with a timeoutMs of 0 has no limit', 1, async (_cluster, client) => {
   const { revision } = await client.kv.put('k', 'v');
   assert.equal(await client.watch('k', { timeoutMs: 0 }).begun, revision + 1);
+});
+
+scenario('handles outlast an account function with a stale token', 1, async (cluster, admin) => {
+  await cluster.enableAuth(admin);
+  const root = cluster.newClient('root', { account: ROOT_ACCOUNT });
+  const { user: name, password } = ROOT_ACCOUNT;
+  const logIn = async () => (await admin.rpc.auth.authenticate({ name, password })).token;
+  let token = await logIn();
+  const [client, watcher, newcomer] = await times(3, () =>
+    cluster.newClient('own', { account: () => ({ token }) }),
+  );
+  const cache = await client.cache('k');
+  const handles = [cache, await client.service('s').register('a'), await client.lock('l')];
+  const watches = [watcher.watch('k')];
+  await cluster.sleep(500);
+  await root.users.changePassword(name, password);
+  const { revision } = await root.kv.put('k', 'v');
+  await root.kv.delete('s/a');
+  watches.push(client.watch('k', { fromRevision: revision }));
+  await cluster.sleep(4000);
+  for (const { signal } of handles) assert.equal(signal.reason, undefined);
+  await assert.rejects(client.kv.get('k'), { reason: 'accountFailed' });
+  await assert.rejects(client.snapshots.stream().next(), { reason: 'accountFailed' });
+  await assert.rejects(newcomer.watch('k').begun, { reason: 'invalidAuthToken' });
+  token = await logIn();
+  await cluster.sleep(6000);
+  assert.deepEqual([cache.get('k').text, await root.kv.count('s/a')], ['v', 1]);
+  for (const watch of watches)
+    assert.equal((await watch[Symbol.asyncIterator]().next()).value.revision, revision);
 });

@@ -143,3 +143,25 @@ for (const [state, handled, writes] of [
     },
   );
 }
+
+for (const history of ['whole', 'compacted']) {
+  scenario(`a holder yields to a revived key: ${history} history`, 1, async (cluster, client) => {
+    const [semaphore, shared] = [client.semaphore('s', 2), client.readWriteLock('rw')];
+    const kept = [await semaphore.acquire(), await client.lock('other')];
+    const readers = await times(2, () => client.readWriteLock('readers').readLock());
+    const permits = await times(2, () => client.semaphore('permits', 2).acquire());
+    const earlier = [await client.lock('l'), await semaphore.acquire(), await shared.writeLock()];
+    const waiting = Promise.all([client.lock('l'), semaphore.acquire(), shared.readLock()]);
+    await cluster.sleep(500);
+    const backup = cluster.leader().drive.copy();
+    for (const lock of earlier) await lock.unlock();
+    const later = await waiting;
+    await cluster.sleep(500);
+    const writer = await restart(cluster, backup, 20);
+    if (history === 'compacted') await writer.kv.compact((await writer.kv.list('k')).revision);
+    await cluster.sleep(8000);
+    const reasonsOf = (locks) => locks.map(({ signal }) => signal.reason?.reason);
+    assert.deepEqual(reasonsOf(later), Array(3).fill('restored'));
+    assert.deepEqual(reasonsOf([...kept, ...readers, ...permits]), Array(6).fill(undefined));
+  });
+}

@@ -43,14 +43,17 @@ const asEnumNumber = numberWhere('an enum name or number', (value) => (value | 0
 /** The same methods, with a `create` that validates. */
 export function checkedMethods<Table extends Record<string, Codecs<object, unknown>>>(
   table: Table,
+  check: (path: string, request: object) => void,
 ): Table {
   const entries = Object.entries(table).map(([name, method]) => {
     const type = REQUEST_TYPES.get(method.path);
     if (type === undefined) return [name, method];
-    return [
-      name,
-      { ...method, create: (request: unknown = {}) => checkMessage(type, request, 'request') },
-    ];
+    const create = (given: unknown = {}): object => {
+      const request = checkMessage(type, given, 'request');
+      check(method.path, request);
+      return request;
+    };
+    return [name, { ...method, create }];
   });
   return Object.fromEntries(entries);
 }

@@ -5,6 +5,7 @@
 
 import { Code } from '../../base/errors.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../../base/limits.js';
+import type { Clock } from '../../host/host.js';
 import type { CallOptions, ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { watchDeletion } from '../streams/deletion-watch.js';
@@ -15,7 +16,9 @@ import { hasReason, rejection, type EtcdError } from '../calls/etcd-error.js';
 import { bounded } from '../calls/waits.js';
 import { onAbort, newLifetime } from '../calls/signals.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
-import type { KeySpace } from '../calls/keys.js';
+import { type KeySpace, prefixRange } from '../calls/keys.js';
+import { rejectArgument } from '../calls/arguments.js';
+import { readRange } from '../streams/read-range.js';
 
 const RELEASED: ClientStatus = {
   reason: 'released',
@@ -29,6 +32,15 @@ const LOCKED: ClientStatus = {
   reason: 'locked',
 };
 
+const OVERTAKEN: ClientStatus = {
+  code: Code.dataLoss,
+  message: 'etcdclient: the cluster was restored from a backup in which another key holds the lock',
+  reason: 'restored',
+};
+
+/** The claims that the clients of a process hold. They share its clock. */
+const holders = new WeakMap<Clock, Set<Claim>>();
+
 export interface ClaimOptions extends Omit<LineOptions, 'lease' | 'call'> {
   /** Fails with `locked` instead of waiting. */
   readonly isTry?: boolean;
@@ -39,7 +51,7 @@ export class Claim {
   private readonly caller: Caller;
   private readonly session: Session;
   private readonly options: LineOptions & ClaimOptions;
-  private readonly key: string;
+  readonly key: string;
   private readonly lost = newLifetime(() => this.session.signal.aborted);
   private call: CallOptions = {};
   /** Why it ended before its release, if it did. */
@@ -47,6 +59,7 @@ export class Claim {
   private line: PlaceInLine | undefined = undefined;
   private place: Place | undefined = undefined;
   private watch: ClientCall | undefined = undefined;
+  private verification: ClientCall | undefined = undefined;
   private unsubscribe: (() => void) | undefined = undefined;
   private removal: Promise<GrpcStatus | undefined> | undefined = undefined;
   private onWon: ((place: Place) => void) | undefined = undefined;
@@ -134,7 +147,10 @@ export class Claim {
     const { key, revision: createRevision, won } = place;
     this.place = place;
     if (this.signal.aborted) return;
-    const watched = { key, createRevision, seenAt: won?.revision ?? createRevision };
+    const { clock } = connection.host;
+    holders.set(clock, (holders.get(clock) ?? new Set<Claim>()).add(this));
+    const onResumed = (): void => this.verify(place);
+    const watched = { key, createRevision, seenAt: won?.revision ?? createRevision, onResumed };
     this.watch = watchDeletion(connection, watched, {}, (failure) => {
       this.abort(failure === undefined ? this.deletionError() : connection.errorOf(failure));
       if (failure === undefined) this.leaveQueue();
@@ -143,13 +159,28 @@ export class Claim {
     this.onWon?.(place);
   }
 
+  /** A restore can bring back the keys that were ahead of this one. */
+  private verify({ revision }: Place): void {
+    const { connection } = this.caller;
+    const { prefix, capacity: limit = 1 } = this.options;
+    const ahead = { ...prefixRange(prefix), maxCreateRevision: revision - 1, limit };
+    this.verification?.cancel();
+    this.verification = readRange(connection, ahead, {}, (status, response) => {
+      if (response !== undefined && response.kvs.length < limit) return;
+      this.abort(connection.errorOf(response === undefined ? status : OVERTAKEN));
+      void this.remove();
+    });
+  }
+
   private deletionError(): EtcdError {
     const message = `etcdclient: the key ${JSON.stringify(this.key)} was deleted, or its lease expired or was revoked`;
     return this.caller.connection.errorOf({ code: Code.notFound, message, reason: 'lockLost' });
   }
 
   private abort(reason: unknown): void {
+    holders.get(this.caller.connection.host.clock)?.delete(this);
     this.watch?.cancel();
+    this.verification?.cancel();
     this.unsubscribe?.();
     this.lost.abort(reason);
   }
@@ -174,6 +205,17 @@ export class Claim {
   private leaveQueue(): void {
     keyQueueOf(this.caller.connection).leave(this.key, this.start);
   }
+}
+
+/** Unlock and Resign succeed for any key, so one that lacks its namespace would release nothing. */
+export function checkRawRelease({ connection }: Caller, path: string, request: object): void {
+  if (path !== '/v3lockpb.Lock/Unlock' && path !== '/v3electionpb.Election/Resign') return;
+  const { leader, key = leader?.key } = request as { key?: string; leader?: { key: string } };
+  const held = [...(holders.get(connection.host.clock) ?? [])];
+  if (held.some((claim) => claim.key === key) || !held.some((claim) => claim.scopedKey === key))
+    return;
+  const name = leader === undefined ? 'request.key' : 'request.leader.key';
+  rejectArgument(name, 'the fullKey of a lock or leadership that was acquired under within()', key);
 }
 
 /** Ignores a signal that has aborted already: it is that of the work, or derived from the lock's. */

@@ -154,6 +154,8 @@ export class Election {
 export class Leadership extends Printable {
   /** The key that stands for the leadership; one character a byte. */
   readonly key: string;
+  /** `key` with the prefix of `within()`, for `client.rpc`. */
+  readonly fullKey: string;
   /** Grows with each new leader. */
   readonly revision: number;
   /** Aborted when the leadership may be lost. */
@@ -172,6 +174,7 @@ export class Leadership extends Printable {
     this.place = place;
     this.session = session;
     this.key = claim.scopedKey;
+    this.fullKey = claim.key;
     this.revision = place.revision;
     this.signal = signal;
     this.isHeld = isStanding(place);

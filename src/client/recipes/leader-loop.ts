@@ -2,21 +2,29 @@
 //
 // Each term has its own session, so nothing that an earlier term has sent can affect a later one. A
 // stop aborts the work first, and keeps the leadership until the work has ended.
+//
+// Runs of one election never overlap in a process. A candidate waits for an earlier run outside the
+// wait queue, so that another process can lead meanwhile.
 
-import type { Clock } from '../../host/host.js';
+import { Code, type StatusCode } from '../../base/errors.js';
+import type { Clock, TimerHandle } from '../../host/host.js';
 import { warnOnce } from '../../host/warnings.js';
-import { newRangeRequest } from '../../wire/gen/etcdserverpb.js';
+import {
+  newRangeRequest,
+  type RangeRequest,
+  type RangeResponse,
+} from '../../wire/gen/etcdserverpb.js';
+import { kvMethods } from '../../wire/gen/methods.js';
 import { asCount, asFunction, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { Caller } from '../calls/calls.js';
-import { EtcdError, hasReason } from '../calls/etcd-error.js';
-import { newLifetime, whileLinked } from '../calls/signals.js';
+import { EtcdError, hasReason, type Reason } from '../calls/etcd-error.js';
+import { keyText } from '../calls/keys.js';
+import { newLifetime, onAbort, whileLinked } from '../calls/signals.js';
 import { isTransient } from '../calls/transient.js';
 import { bounded, persistently, sleep } from '../calls/waits.js';
-import { read } from '../keyspace/reads.js';
 import { openSession, revokeLease, type Session } from '../keyspace/session.js';
 import type { Place } from '../streams/line.js';
 import type { Claim } from './claim.js';
-import { CLOSED } from '../calls/statuses.js';
 
 /** The options of `election.runWhileLeader()`. */
 export interface LeaderOptions {
@@ -46,16 +54,39 @@ interface Candidate {
   work(term: Term, signal: AbortSignal): unknown;
 }
 
-interface Run {
+interface Run extends Term {
+  readonly caller: Caller;
   readonly prefix: string;
-  /** Resolves when the run has ended, or has proved that it still leads. */
-  cleared(): Promise<unknown>;
+  readonly ended: Promise<unknown>;
 }
 
 /** Between two campaigns, so that work that returns at once does not flood the cluster. */
 const PAUSE_MS = 1000;
 /** Outlasts an election of the cluster, and delays a shutdown during an outage no longer than that. */
 const REVOKE_TIMEOUT_MS = 5000;
+/** Work that outlasts its signal by this time probably ignores it. */
+const ABORT_WARNING_MS = 3000;
+
+/** The errors that a new term may fix, in addition to those that every handle retries. */
+const RETRIED: Readonly<Record<StatusCode, boolean | readonly Reason[]>> = {
+  [Code.ok]: true,
+  [Code.canceled]: ['released', 'canceled'],
+  [Code.unknown]: ['lockLost'],
+  [Code.invalidArgument]: false,
+  [Code.deadlineExceeded]: true,
+  [Code.notFound]: ['leaseNotFound', 'lockLost'],
+  [Code.alreadyExists]: false,
+  [Code.permissionDenied]: false,
+  [Code.resourceExhausted]: ['noSpace'],
+  [Code.failedPrecondition]: false,
+  [Code.aborted]: true,
+  [Code.outOfRange]: ['compacted'],
+  [Code.unimplemented]: false,
+  [Code.internal]: true,
+  [Code.unavailable]: true,
+  [Code.dataLoss]: ['restored'],
+  [Code.unauthenticated]: ['accountFailed'],
+};
 
 /** The runs of all clients of a process, which share its clock. */
 const processes = new WeakMap<Clock, Set<Run>>();
@@ -64,6 +95,7 @@ export class LeaderLoop {
   private readonly caller: Caller;
   private readonly options: LeaderOptions;
   private readonly candidate: Candidate;
+  private readonly runs: Set<Run>;
   /** Until its lease is known to be gone. Its key would block the next term for a whole TTL. */
   private session: Session | undefined;
 
@@ -71,6 +103,9 @@ export class LeaderLoop {
     this.caller = caller;
     this.options = options;
     this.candidate = candidate;
+    const { clock } = caller.connection.host;
+    this.runs = processes.get(clock) ?? new Set();
+    processes.set(clock, this.runs);
   }
 
   async run(): Promise<void> {
@@ -79,7 +114,7 @@ export class LeaderLoop {
       try {
         await this.serveTerm();
       } catch (error) {
-        if ((signal?.aborted && error === signal.reason) || isClientClosed(error)) return;
+        if (signal?.aborted || this.caller.isClosed()) return;
         if (!this.mayRetry(error)) throw error;
         onRetry(error);
       } finally {
@@ -94,6 +129,12 @@ export class LeaderLoop {
     await this.endSession(signal);
     const session = await openSession(this.caller, { signal, ttlSeconds });
     this.session = session;
+    await whileLinked(new AbortController(), [session.signal, signal], async (either) => {
+      for (const run of this.runs) {
+        if (run.claim.signal.aborted && (await this.isBlockedBy(run, either)))
+          await bounded(this.caller, run.ended, { signal: either });
+      }
+    });
     const claim = this.candidate.claim(session);
     const place = await claim.acquire({ signal });
     const run = newLifetime(() => claim.signal.aborted);
@@ -111,29 +152,53 @@ export class LeaderLoop {
     });
   }
 
-  /** An earlier run that still leads belongs to another cluster or tenant, and is not waited for. */
+  /** Returns without working if an earlier run has not ended. The next term waits for that one. */
   private async workAlone(term: Term, signal: AbortSignal): Promise<void> {
-    const { caller, candidate } = this;
-    const { prefix } = candidate;
-    const { clock } = caller.connection.host;
-    const runs = processes.get(clock) ?? new Set();
-    const earlier = [...runs].filter((run) => run.prefix === prefix).map((run) => run.cleared());
-    const work = bounded(caller, Promise.all(earlier), { signal }).then(() => {
-      signal.throwIfAborted();
-      return candidate.work(term, signal);
-    });
-    const ended = work.catch(() => undefined);
-    const own = { prefix, cleared: async () => (await this.isLeading(term)) || ended };
-    processes.set(clock, runs.add(own));
+    const { caller, candidate, runs } = this;
+    const checks = Promise.all([...runs].map((run) => this.isBlockedBy(run, signal)));
+    const work = bounded(caller, checks, { signal }).then((blocked) =>
+      blocked.includes(true) ? undefined : this.work(term, signal),
+    );
+    const own = { ...term, caller, prefix: candidate.prefix, ended: work.catch(() => undefined) };
+    runs.add(own);
     await work.finally(() => runs.delete(own));
   }
 
-  private isLeading({ claim: { signal }, place }: Term): Promise<boolean> {
-    const request = newRangeRequest({ key: place.key });
-    return persistently(this.caller, { signal }, () => read(this.caller, request, { signal })).then(
-      ({ count }) => count > 0,
-      () => false,
-    );
+  private async work(term: Term, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const name = JSON.stringify(keyText(this.candidate.prefix.slice(0, -1)));
+    const subject = `etcdclient: the function of runWhileLeader for the election ${name}`;
+    const late = `${subject} is still running ${ABORT_WARNING_MS / 1000} s after its signal aborted, which delays the next run; pass the signal to its waits`;
+    const early = `${subject} returned while it was the leader, so its timers continue beside the next leader; wait until its signal aborts, or call resign() first`;
+    let timer: TimerHandle | undefined;
+    const unsubscribe = onAbort(signal, () => {
+      timer = this.caller.connection.host.timers.after(ABORT_WARNING_MS, () => warnOnce(late));
+    });
+    try {
+      await this.candidate.work(term, signal);
+      if (!signal.aborted) warnOnce(early);
+    } finally {
+      unsubscribe();
+      timer?.cancel();
+    }
+  }
+
+  /** Tenants and test servers can share a cluster ID, so this looks for the run's key in the history. */
+  private async isBlockedBy(run: Run, signal: AbortSignal): Promise<boolean> {
+    if (run.prefix !== this.candidate.prefix) return false;
+    if (run.caller === this.caller) return true;
+    const { key, revision, joined } = run.place;
+    try {
+      return (await read(this.caller, { key, revision }, signal)).count > 0;
+    } catch (error) {
+      if (hasReason(error, 'futureRev')) return false;
+      if (!hasReason(error, 'compacted')) throw error;
+    }
+    const { header } = await read(this.caller, { key }, signal);
+    if (header?.clusterId !== joined?.clusterId) return false;
+    // A run that still leads belongs to another tenant.
+    const current = await read(run.caller, { key }, run.claim.signal).catch(() => undefined);
+    return !current?.count;
   }
 
   private async endSession(signal?: AbortSignal): Promise<void> {
@@ -148,9 +213,10 @@ export class LeaderLoop {
   }
 
   private mayRetry(error: unknown): error is EtcdError {
-    if (hasReason(error, 'leaseNotFound', 'lockLost', 'released', 'restored', 'noSpace'))
-      return true;
-    return error instanceof EtcdError && isTransient(this.caller.connection, error);
+    if (!(error instanceof EtcdError)) return false;
+    const rule = RETRIED[error.code];
+    if (isTransient(this.caller.connection, error)) return true;
+    return typeof rule === 'object' ? hasReason(error, ...rule) : rule;
   }
 }
 
@@ -160,7 +226,11 @@ function warnOfRetry({ reason, message, hint }: EtcdError): void {
   warnOnce(`etcdclient: runWhileLeader campaigns again after an error: ${hint ?? message}`);
 }
 
-/** A closed cache has the same reason. */
-function isClientClosed(error: unknown): boolean {
-  return error instanceof EtcdError && error.message === CLOSED.message;
+function read(
+  caller: Caller,
+  range: Partial<RangeRequest>,
+  signal: AbortSignal,
+): Promise<RangeResponse> {
+  const request = newRangeRequest(range);
+  return persistently(caller, { signal }, () => caller.unary(kvMethods.range, request, { signal }));
 }

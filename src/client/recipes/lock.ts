@@ -50,6 +50,8 @@ type Release = (options: RequestOptions) => Promise<void>;
 export class Lock extends Printable {
   /** The key that stands for the lock while it is held; one character a byte. */
   readonly key: string;
+  /** `key` with the prefix of `within()`, for `client.rpc`. */
+  readonly fullKey: string;
   /** Grows with each new holder. */
   readonly revision: number;
   /** Revision of the store at which the lock was ours. */
@@ -66,6 +68,7 @@ export class Lock extends Printable {
     this.claim = claim;
     this.release = release;
     this.key = claim.scopedKey;
+    this.fullKey = claim.key;
     this.revision = place.revision;
     this.heldFrom = place.won?.revision ?? place.revision;
     this.signal = claim.signal;

@@ -12,12 +12,14 @@ export interface WatchedKey {
   readonly createRevision: number;
   /** A store revision at which the key existed. */
   readonly seenAt: number;
+  /** Called when the watch continues after a gap, in which the cluster may have been restored. */
+  readonly onResumed?: () => void;
 }
 
 /** `done` receives no failure if the key was deleted, and is not called after `cancel`. */
 export function watchDeletion(
   port: CallPort,
-  { key, createRevision, seenAt }: WatchedKey,
+  { key, createRevision, seenAt, onResumed }: WatchedKey,
   options: CallOptions,
   done: (failure: GrpcStatus | undefined) => void,
 ): ClientCall {
@@ -27,6 +29,8 @@ export function watchDeletion(
     pending = new Watcher(port, request, options, {
       decode: decodeWatchResponse,
       knownChange: { key, modRevision: createRevision },
+      onBegin: revision === seenAt ? undefined : onResumed,
+      onAgain: onResumed,
       onResponse: ({ events }) => {
         if (events.length === 0) return;
         pending.cancel();
