@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { Code } from '../../src/base/errors.js';
 import { EtcdError } from '../../src/client/client.js';
-import { scenario, times } from './client-scenario.js';
+import { scenario, startProxy, times } from './client-scenario.js';
 
 /** Each run lasts until the test ends it. */
 function candidate(client, name = 'e') {
@@ -175,6 +175,22 @@ for (const history of ['whole', 'compacted']) {
     await cluster.sleep(500);
     assert.equal(reloaded.flatMap(({ runs }) => runs).length, 1);
   });
+
+  scenario(
+    `a run delays none in another namespace: ${history} history`,
+    1,
+    async (cluster, other) => {
+      await startProxy(cluster, 'namespace/');
+      const host = cluster.newHost('process');
+      const first = candidate(cluster.newClient('own', { host, endpoints: 'proxy:2379' }));
+      await cluster.until(() => first.runs.length === 1);
+      if (history === 'compacted') await compact(other);
+      const client = cluster.newClient('own', { host });
+      const candidates = [candidate(client), candidate(client, 'other')];
+      await cluster.sleep(500);
+      for (const { runs } of candidates) assert.equal(runs.length, 1);
+    },
+  );
 
   scenario(`a run delays none on another cluster: ${history} history`, 1, async (cluster) => {
     const host = cluster.newHost('process');

@@ -74,8 +74,8 @@ export const SESSION_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/client/recipes/leader-loop.ts',
-        find: 'Promise.all(earlier)',
-        replace: 'Promise.all([])',
+        find: 'runs.add(own)',
+        replace: 'runs.has(own)',
       },
     ],
     says: /^two runs/,
