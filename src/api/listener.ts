@@ -33,6 +33,7 @@ import { TlsCredentials } from '../rpc/tls/tls-credentials.js';
 import { auditRequest, callerOf } from './grpc/user-request.js';
 import { FrontDoor, type HttpOptions } from './http/front-door.js';
 import { memberRoutes } from './http/http.js';
+import { isLeasePath, startsLeaseRequest } from './http/plaintext-leases.js';
 import { StartupHold } from './http/startup-hold.js';
 import { hangsUp } from './grpc/turn-away.js';
 import { Interceptor } from './grpc/interceptor.js';
@@ -56,6 +57,8 @@ export interface ListenerOptions extends ListenOptions {
   readonly http?: HttpOptions;
   /** What other members say about raft on the peer port; false: the request is about something else. */
   readonly handleRaft: (exchange: HttpExchange) => boolean;
+  /** See http/plaintext-leases.ts. */
+  readonly hasPeerWithoutTls?: () => boolean;
   readonly requestBytesMax: number;
   readonly metrics: Registry;
   readonly areCallsTimed: boolean;
@@ -380,9 +383,24 @@ export class Listener {
   }
 
   private answerPeer(exchange: HttpExchange): void {
-    if (this.routes === undefined) plainError(exchange, 503, this.startingText);
+    if (this.lacksTls(exchange)) exchange.abort();
+    else if (this.routes === undefined) plainError(exchange, 503, this.startingText);
     else if (!this.isServing()) exchange.abort();
     else if (!this.options.handleRaft(exchange)) this.routes.peer.answer(exchange);
+  }
+
+  /** A connection that was admitted for a lease request can send others, and at any later time. */
+  private lacksTls({ peer, path }: HttpExchange): boolean {
+    if (peer.secure || !this.hasOnlyPeerTls()) return false;
+    return !isLeasePath(path) || !this.admitsPlainLeases();
+  }
+
+  private hasOnlyPeerTls(): boolean {
+    return this.options.peerAddresses.every(({ traffic }) => traffic === 'secure');
+  }
+
+  private admitsPlainLeases(): boolean {
+    return this.hasOnlyPeerTls() && this.options.hasPeerWithoutTls?.() === true;
   }
 
   private holdsHttp2(): boolean {
@@ -407,6 +425,8 @@ export class Listener {
       grpc,
       http,
       plain,
+      admitsPlain: (bytes: Uint8Array) =>
+        http === this.peerHttp && startsLeaseRequest(bytes) && this.admitsPlainLeases(),
       tls,
       connectionsMax,
       isAffordable,

@@ -120,6 +120,7 @@ export class Member {
       host,
       log,
       handleRaft: (exchange) => this.raftHttp.handle(exchange),
+      hasPeerWithoutTls: () => this.raftHttp.hasPeerWithoutTls(),
       requestBytesMax: options.requestBytesMax,
       metrics: this.metrics.registry,
       areCallsTimed: options.hasExtensiveMetrics,

@@ -117,6 +117,12 @@ export class Peer implements StreamPeer {
     return this.messages.isOpen();
   }
 
+  /** It serves Raft to this member in plaintext, and has not managed to dial back. */
+  lacksTls(): boolean {
+    const [, messages] = this.readers;
+    return messages.state === 'open' && messages.isPlaintext && !this.hasDialed();
+  }
+
   bulkReceivedUs(): number | undefined {
     return this.readers[1].bulkAtUs;
   }

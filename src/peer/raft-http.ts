@@ -38,6 +38,7 @@ export class RaftHttp {
   readonly ask: AskPeer;
   private readonly options: RaftHttpOptions;
   private readonly client: HttpClient;
+  private transport: Transport | undefined = undefined;
   private handler: RaftHandler | undefined = undefined;
 
   constructor(options: RaftHttpOptions) {
@@ -76,7 +77,12 @@ export class RaftHttp {
     };
     const transport = new Transport({ ...local, triesTls: this.options.triesTls });
     this.handler = new RaftHandler(local, transport);
+    this.transport = transport;
     return transport;
+  }
+
+  hasPeerWithoutTls(): boolean {
+    return this.transport?.hasPeerWithoutTls() ?? false;
   }
 
   /** A request on the peer port; false: it is about something else. */

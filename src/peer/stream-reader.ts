@@ -82,6 +82,10 @@ export class StreamReader {
     return this.dialled?.bulkAtUs;
   }
 
+  get isPlaintext(): boolean {
+    return this.dialled?.url.startsWith('http:') ?? false;
+  }
+
   get socket(): HttpClientStream['socket'] {
     return this.dialled?.stream?.socket;
   }
@@ -134,7 +138,7 @@ class Dialled implements HttpStreamEvents {
   private readonly remote: StreamPeer;
   private readonly kind: StreamKind;
   private readonly onState: (state: StreamState) => void;
-  private readonly url: string;
+  readonly url: string;
   private readonly frames: FrameReader;
   stream: HttpClientStream | undefined = undefined;
   private timer: TimerHandle | undefined = undefined;

@@ -89,6 +89,10 @@ export class Transport implements PeerTransport {
     return this.peers.get(id)?.hasDialed() ?? false;
   }
 
+  hasPeerWithoutTls(): boolean {
+    return [...this.peers.values()].some((peer) => peer.lacksTls());
+  }
+
   bulkReceivedUs(id: MemberId): number | undefined {
     return this.peers.get(id)?.bulkReceivedUs();
   }

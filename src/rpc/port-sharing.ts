@@ -65,6 +65,8 @@ export interface PortOptions {
   readonly http: HttpServer | undefined;
   /** Connections without TLS are served. */
   readonly plain: boolean;
+  /** Without `plain`: whether a connection that starts with these bytes is served all the same. */
+  readonly admitsPlain?: ((firstBytes: Uint8Array) => boolean) | undefined;
   /** Connections with TLS are served. */
   readonly tls?: PortTls | undefined;
   /** More are closed at once. */
@@ -242,12 +244,12 @@ class Sniffer implements ConnectionEvents {
     const protocol = this.isWaiting ? 'more' : protocolOf(this.bytes);
     if (this.bytes.length > HELD_BYTES_MAX && this.isWaiting) this.connection.pause();
     if (protocol === 'more') return;
-    const { tls, plain } = this.port.options;
+    const { tls } = this.port.options;
     if (this.isSecure) this.judge(protocol);
     else if (protocol === 'tls' && tls !== undefined) {
       this.wait();
       this.port.lineUp(this);
-    } else if (plain) this.handOn(protocol, this.peer());
+    } else if (this.mayBePlain()) this.handOn(protocol, this.peer());
     else this.drop();
   }
 
@@ -287,9 +289,13 @@ class Sniffer implements ConnectionEvents {
 
   /** An operator looks for this: `http://` where `https://` was meant. */
   private lacksTls(): boolean {
-    const { tls, plain } = this.port.options;
-    const isOnlyTls = tls !== undefined && !plain;
-    return isOnlyTls && !this.isSecure && this.bytes[0] !== TLS_HANDSHAKE;
+    if (this.port.options.tls === undefined || this.isSecure) return false;
+    return this.bytes[0] !== TLS_HANDSHAKE && !this.mayBePlain();
+  }
+
+  private mayBePlain(): boolean {
+    const { plain, admitsPlain } = this.port.options;
+    return plain || admitsPlain?.(this.bytes) === true;
   }
 
   /** What comes now is kept until it is clear who reads it. */

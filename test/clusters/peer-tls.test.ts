@@ -4,11 +4,14 @@
 
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
+import { Agent, request } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { OUR_ETCD } from '../harness/built-server.js';
-import { foundersIn, statusOf } from '../harness/cluster-processes.js';
+import { foundersIn, startCluster, statusOf } from '../harness/cluster-processes.js';
 import { Authority } from '../harness/authority.js';
+import { Pki } from '../harness/certs-command.js';
+import { eventually } from '../harness/eventually.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { openClient } from '../harness/open-client.js';
 
@@ -70,4 +73,50 @@ test('from http to https under load, and with a certificate that is out of date'
   isOver = true;
   await writing;
   await cluster.assertEqualHashes();
+});
+
+test('with one restart each, members without certificates renew leases at a leader with TLS', async (t) => {
+  const pki = new Pki(t, 'a=127.0.0.1 b=127.0.0.1 c=127.0.0.1');
+  const cluster = await startCluster(t, { binaries: [OUR_ETCD, OUR_ETCD, OUR_ETCD] });
+  const [a, b, c] = cluster.members;
+  const restart = async (member) => {
+    const url = member.peerUrl.replace('http', 'https');
+    const urls = [`--listen-peer-urls=${url}`, `--initial-advertise-peer-urls=${url}`];
+    await member.stop();
+    member.spawn(
+      [`--certs-dir=${pki.path(`members/${member.name}`)}`, ...urls],
+      /^--initial-cluster=/,
+    );
+    await member.untilServing();
+  };
+  const { lease } = openClient(t, { endpoints: c.clientUrl }).rpc;
+  await lease.leaseGrant({ id: 7n, ttl: 600 });
+  for (const member of [a, b]) {
+    await restart(member);
+    await eventually(() => cluster.lead(member.name));
+    const renewal = await fetch(`${c.clientUrl}/v3/lease/keepalive`, {
+      method: 'POST',
+      body: '{"ID":7}',
+    });
+    assert.match(await renewal.text(), /"TTL":"600"/);
+    assert.equal((await lease.leaseTimeToLive({ id: 7n })).grantedTtl, 600);
+  }
+
+  // Nothing else passes in plaintext, on a new or an admitted connection, and nothing at all afterwards.
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  t.after(() => agent.destroy());
+  const responds = (method, path) =>
+    new Promise((resolve) => {
+      request(`${b.peerUrl}${path}`, { agent, method })
+        .on('response', (response) => response.resume().on('end', () => resolve(true)))
+        .on('error', () => resolve(false))
+        .end();
+    });
+  assert.equal(await responds('GET', '/members'), false);
+  assert.equal(await responds('POST', '/leases'), true);
+  assert.equal(await responds('POST', '/raft'), false);
+  assert.equal(await responds('POST', '/leases'), true);
+  await restart(c);
+  assert.equal(await responds('POST', '/leases'), false);
+  assert.equal(await responds('POST', '/leases'), false);
 });
