@@ -535,6 +535,8 @@ export const MVCC_VALUES_AT_ONCE = 32;
 /** Values that a job has brought into the page cache together. */
 export const MVCC_FETCH_VALUES = 256;
 export const MVCC_FETCH_BYTES = 8 * 1_048_576;
+/** The largest message that gRPC can send. */
+export const SEND_BYTES_MAX = 2_147_483_647;
 /** A Range response may hold this much memory. The rest is read as the client consumes it. */
 export const RANGE_HEAD_BYTES = 16 * 1_048_576;
 /** Pages with overflow (large values) that stay in the page cache: how many, and their bytes. */
@@ -559,6 +561,8 @@ export const CHANGES_ON_HEAP_MAX = 65_536;
 export const WATCH_DEFER_MS = 20;
 /** Event bytes after which a walk through history hands out what it has gathered. */
 export const WATCH_BATCH_BYTES = 65_536;
+/** Event bytes of one revision that are held in memory. The rest is read as clients consume it. */
+export const WATCH_HEAD_BYTES = 8 * 1_048_576;
 /** Block that events are cut from. */
 export const WATCH_ARENA_BLOCK_BYTES = 8192;
 /** Pause between progress notifications (etcd: --watch-progress-notify-interval), and its least. */

@@ -7,9 +7,12 @@
 import type { CostAccount } from '../base/cost.js';
 import type { KeySpace } from '../base/key-space.js';
 import type { Revision } from '../base/units.js';
+import type { Pages, TailOptions, TailOwner } from './tail.js';
 
 /** How the client that waits for a response wants it built. */
-export interface ResponseOptions {
+export interface ResponseOptions extends TailOptions {
+  /** Only for writes: deleted records past this size are left to a tail. */
+  readonly headBytes?: number | undefined;
   /** Only for RangeStream: a message ends with the record that reaches this size. */
   readonly messageBytesMax?: () => number;
   readonly space?: KeySpace | undefined;
@@ -40,16 +43,23 @@ export interface PutResult {
   readonly prevKv: Uint8Array | undefined;
 }
 
-export interface DeleteResult {
+interface WriteResult {
+  /** Set if a delete in it has a `rest`. That is readable only in the event that delivers the result. */
+  readonly tailOwner?: TailOwner;
+}
+
+export interface DeleteResult extends WriteResult {
   readonly kind: 'delete-range';
   readonly revision: Revision;
   readonly deleted: number;
   /** Encoded `prev_kvs` fields (number 3), if asked for. */
   readonly prevKvs: readonly Uint8Array[];
   readonly prevKvsBytes: number;
+  /** Further `prev_kvs`, at the revision before the write. */
+  readonly rest?: Pages;
 }
 
-export interface TxnResult {
+export interface TxnResult extends WriteResult {
   readonly kind: 'txn';
   /** Of the outermost transaction; a nested one's header is empty. */
   readonly revision: Revision;

@@ -3,9 +3,8 @@
 // on meanwhile.
 
 import { fail } from '../base/assert.js';
-import type { KeySpace } from '../base/key-space.js';
 import { newRangeRequest, type DeleteRangeRequest } from '../wire/gen/etcdserverpb.js';
-import type { DeleteResult } from './answers.js';
+import type { DeleteResult, ResponseOptions } from './answers.js';
 import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
 import { RangeWork, type RecordSource, TAG_PREV_KVS } from './range.js';
 import { SlicedSort } from './sliced-sort.js';
@@ -25,7 +24,12 @@ export class DeleteWork implements Work {
   private isPreviousRead: boolean;
   private deleted = 0;
 
-  constructor(source: RecordSource, request: DeleteRangeRequest, writer: Writer, space?: KeySpace) {
+  constructor(
+    source: RecordSource,
+    request: DeleteRangeRequest,
+    writer: Writer,
+    response?: ResponseOptions,
+  ) {
     const { key, rangeEnd } = request;
     const revision = writer.revision();
     this.writer = writer;
@@ -34,13 +38,16 @@ export class DeleteWork implements Work {
     this.isPreviousRead = !request.prevKv;
     if (!request.prevKv) return;
     writer.ranges++;
-    this.previous = new RangeWork(source, newRangeRequest({ key, rangeEnd }), {
+    const view = {
       revision,
       headerRevision: revision,
       tag: TAG_PREV_KVS,
       counts: false,
-      space,
-    });
+      space: response?.space,
+      tailRevision: writer.main - 1,
+    };
+    const range = newRangeRequest({ key, rangeEnd });
+    this.previous = new RangeWork(source, range, view, response?.headBytes);
   }
 
   run(slice: Slice): Progress {
@@ -68,13 +75,14 @@ export class DeleteWork implements Work {
 
   result(): DeleteResult {
     const previous = this.previous?.result();
-    return {
+    const result: DeleteResult = {
       kind: 'delete-range',
       revision: this.writer.revision(),
       deleted: this.deleted,
       prevKvs: previous?.kvs ?? [],
       prevKvsBytes: previous?.kvsBytes ?? 0,
     };
+    return this.previous?.hasMore ? { ...result, rest: this.previous } : result;
   }
 }
 

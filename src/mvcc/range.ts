@@ -7,7 +7,7 @@
 //   4 sort    by a number from the index, or by value; stable
 //   5 write   the first `limit` as encoded fields: stored records copied, or synthesised from the
 //             index for keys_only
-//   6 measure only if the response passes `headBytes`: the size of the rest (range-tail.ts)
+//   6 measure only if the response passes `headBytes`: the size of the rest (tail.ts)
 // In the default order (by key, ascending) the walk stops one row behind the limit.
 // Where etcd sorts only the first limit+1 keys (a sort target with order NONE), all are sorted
 // here.
@@ -32,8 +32,9 @@ import type { PageBuffers } from './page-buffers.js';
 import { startsWithKey, verifyRecord } from './record-checks.js';
 import { savedBytes } from './record-translation.js';
 import { SlicedSort } from './sliced-sort.js';
+import type { Pages } from './tail.js';
 import { isLargeRecord, type ValueCache } from './value-cache.js';
-import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
+import { type Progress, type Slice, VISITS_PER_VALUE } from './work.js';
 
 const SortOrder = { none: 0, ascend: 1, descend: 2 } as const;
 const SortTarget = { key: 0, version: 1, create: 2, mod: 3, value: 4 } as const;
@@ -82,6 +83,8 @@ export interface RangeView {
   /** Asked between slices while the response is built whole. False discards it. */
   readonly allows?: ResponseOptions['allows'] | undefined;
   readonly messageBytesMax?: ResponseOptions['messageBytesMax'] | undefined;
+  /** For a write that deletes the rows: the last published revision, at which the tail finds them. */
+  readonly tailRevision?: Revision;
 }
 
 type Phase = 'walk' | 'count' | 'values' | 'sort' | 'write' | 'measure' | 'end';
@@ -232,7 +235,7 @@ function rangeResult(
   };
 }
 
-export class RangeWork implements Work {
+export class RangeWork implements Pages {
   /** Encoded size of the rows that did not fit in `headBytes`. Later pages return them. */
   tailBytes = 0;
   isDiscarded = false;
@@ -240,7 +243,7 @@ export class RangeWork implements Work {
   private phase: Phase = 'walk';
   private readonly source: RecordSource;
   private readonly request: RangeRequest;
-  private readonly view: RangeView;
+  private view: RangeView;
   private readonly walk: KeyWalk;
   private readonly limit: number;
   private readonly isFiltered: boolean;
@@ -265,6 +268,8 @@ export class RangeWork implements Work {
   /** `next` and `readBytes` at the start of the measure phase. */
   private tailRow = 0;
   private headReadBytes = 0;
+  /** Rows of the tail that the write itself has put, so that no revision has them. */
+  private unpublished: Map<KeyId, Uint8Array> | undefined = undefined;
   /** Next row to read or write, and the end of the rows whose values were fetched. */
   private next = 0;
   private fetchedEnd = 0;
@@ -338,6 +343,14 @@ export class RangeWork implements Work {
     this.phase = 'write';
     this.writer = new FieldsWriter(this.view.tag, this.source.answers, this.view.space);
     this.writer.buffers = buffers;
+  }
+
+  beginPage(bytesMax: number, buffers: PageBuffers | undefined): void {
+    this.openPage(Number.POSITIVE_INFINITY, bytesMax, buffers);
+  }
+
+  page(): readonly Uint8Array[] {
+    return this.writer.finish();
   }
 
   /** The last key of an answer in key order, '' if it has none; a stream goes on behind it. */
@@ -498,7 +511,7 @@ export class RangeWork implements Work {
 
   private measure(slice: Slice): Progress {
     const { index, fields } = this.source;
-    const { space } = this.view;
+    const { space, tailRevision } = this.view;
     for (const end = this.rowsEnd(); this.next < end; ) {
       const id = this.rows[this.next];
       let length = index.storedBytes(id, this.view.revision);
@@ -514,16 +527,24 @@ export class RangeWork implements Work {
         const lease = isKnown ? index.leased.leaseOf(id) : fields.lease;
         length -= savedBytes(space, index.keyLength(id), lease);
       }
+      if (tailRevision !== undefined && !index.isUnchangedSince(id, tailRevision)) this.keep(id);
       this.next++;
       this.tailBytes += 1 + sizeBlock(length);
       this.readBytes += length;
       if (isKnown ? slice.isOver(1) : slice.isOverWith(VISITS_PER_VALUE, length)) return 'again';
     }
+    if (tailRevision !== undefined) this.view = { ...this.view, revision: tailRevision };
     this.next = this.tailRow;
     this.readBytes = this.headReadBytes;
     this.fetchedEnd = 0;
     this.phase = 'end';
     return 'done';
+  }
+
+  private keep(id: KeyId): void {
+    this.source.index.get(id, this.view.revision);
+    this.unpublished ??= new Map();
+    this.unpublished.set(id, new Uint8Array(readRecord(this.source, id)));
   }
 
   private writeRow(id: KeyId, isFromIndex: boolean, slice: Slice): Progress {
@@ -536,7 +557,7 @@ export class RangeWork implements Work {
       this.writer.addKeyOnly(index, id);
       return 'done';
     }
-    const cached = source.values.get(id, index);
+    const cached = this.unpublished?.get(id) ?? source.values.get(id, index);
     if (cached === undefined && !this.mayRead(slice)) return 'fetch';
     const record = cached ?? readRecord(source, id);
     if (!this.isAllowed(record, slice)) return 'again';

@@ -21,6 +21,7 @@ import type { KeyValue } from '../wire/gen/mvccpb.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../wire/varint.js';
 import type { DeleteResult, OpResult, PutResult, RangeResult, TxnResult } from './answers.js';
 import { KeyValueFields, keyValueOf } from './key-value.js';
+import type { Pages, TailPart } from './tail.js';
 import { concatBytes } from '../base/bytes.js';
 
 /** Answers up to this size are one chunk. */
@@ -87,6 +88,19 @@ export function encodeTxnResponse(
   return output.finish();
 }
 
+/** The response to a write whose deletes have a `rest`. */
+export function encodeWithTail(
+  result: DeleteResult | TxnResult,
+  header: Uint8Array,
+): { readonly head: readonly Uint8Array[]; readonly parts: readonly TailPart[] } {
+  const output = new Output(0, undefined);
+  const head = output.chunks;
+  if (result.kind === 'txn') writeTxn(result, header, output);
+  else writeDelete(result, header, output);
+  output.close();
+  return { head, parts: output.parts ?? [] };
+}
+
 /** One message of a range stream; `header` only in the last one. */
 export function encodeRangeStreamResponse(
   result: RangeResult,
@@ -124,7 +138,7 @@ function putSize(result: PutResult, header: Header): number {
 
 function deleteSize(result: DeleteResult, header: Header): number {
   const deleted = result.deleted === 0 ? 0 : 1 + sizeVarint(result.deleted);
-  return headerSize(header) + deleted + result.prevKvsBytes;
+  return headerSize(header) + deleted + result.prevKvsBytes + (result.rest?.tailBytes ?? 0);
 }
 
 function txnSize(result: TxnResult, header: Header): number {
@@ -178,6 +192,7 @@ function writeDelete(result: DeleteResult, header: Header, output: Output): void
   output.header(header);
   if (result.deleted !== 0) output.tagAndLength(TAG_DELETED, result.deleted);
   for (const chunk of result.prevKvs) output.bytes(chunk);
+  if (result.rest !== undefined) output.defer(result.rest);
 }
 
 function writeTxn(result: TxnResult, header: Header, output: Output): void {
@@ -201,7 +216,9 @@ function writeInner(result: Exclude<OpResult, { kind: 'empty' }>, output: Output
 
 /** Gathers an answer of known size into as few chunks as is cheap. */
 class Output {
-  private readonly chunks: Uint8Array[] = [];
+  /** Since the start, or since the last part. */
+  chunks: Uint8Array[] = [];
+  parts: TailPart[] | undefined = undefined;
   private chunk: Uint8Array;
   private used = 0;
   private readonly arena: Arena | undefined;
@@ -239,6 +256,13 @@ class Output {
     this.used += bytes.length;
   }
 
+  defer(pages: Pages): void {
+    this.close();
+    this.chunks = [];
+    this.parts ??= [];
+    this.parts.push({ pages, suffix: this.chunks });
+  }
+
   finish(): Uint8Array[] {
     // A small response fills its only chunk exactly, and needs no further view of it.
     if (this.chunks.length === 0 && this.used > 0 && this.used === this.chunk.length)
@@ -258,7 +282,7 @@ class Output {
   }
 
   /** What is in the open chunk becomes a chunk of the answer; its rest stays open. */
-  private close(): void {
+  close(): void {
     if (this.used > 0) this.chunks.push(this.chunk.subarray(0, this.used));
     this.chunk = this.chunk.subarray(this.used);
     this.used = 0;

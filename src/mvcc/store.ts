@@ -15,7 +15,6 @@ import { Arena } from '../base/arena.js';
 import { assert } from '../base/assert.js';
 import type { CostAccount } from '../base/cost.js';
 import { type EtcdError, Errors } from '../base/errors.js';
-import type { KeySpace } from '../base/key-space.js';
 import type { LeaseId, Revision } from '../base/units.js';
 import type { Backend } from '../storage/backend/backend.js';
 import { encodeRevision } from '../storage/revision-key.js';
@@ -55,7 +54,7 @@ import {
   TAG_KVS,
 } from './range.js';
 import { verifyChange } from './record-checks.js';
-import { RangeTail } from './range-tail.js';
+import { Tail, type TailOptions, type TailPart } from './tail.js';
 import type { Restore } from './restore.js';
 import { SortedRangeStream } from './sorted-range-stream.js';
 import { isReadOnlyTxn, type TxnView, TxnWork } from './transaction.js';
@@ -80,7 +79,7 @@ export interface StoreOptions extends CompactionHost {
 }
 
 /** With a `tail`, `kvs` and `kvsCount` cover only the first records. */
-export type RangeAnswer = RangeResult & { readonly tail?: RangeTail; readonly isDiscarded?: true };
+export type RangeAnswer = RangeResult & { readonly tail?: Tail; readonly isDiscarded?: true };
 
 export class Store {
   /** Of the newest published change; 1 when empty. */
@@ -100,7 +99,7 @@ export class Store {
   private writer: Writer | undefined;
   /** Works that go on in later turns. */
   private readonly pending = new Set<Pending>();
-  private readonly tails = new Set<RangeTail>();
+  private readonly tails = new Set<Tail>();
   private sizes: HistorySizes | undefined;
   /** The history up to this revision is neither in `sizes` nor being scanned. */
   private unsizedRevision: Revision | undefined;
@@ -468,17 +467,27 @@ export class Store {
     const finish = (): void => {
       if (work.isDiscarded) done({ ...work.result(), isDiscarded: true }, '');
       else if (work.tailBytes > 0)
-        done({ ...work.result(), tail: this.openTail(work, revision, account) }, '');
+        done({ ...work.result(), tail: this.openTail([{ pages: work }], revision, response) }, '');
       else if (work.hasMore) done({ ...work.result(), more: true }, work.lastKey());
       else done(work.result(), counts ? '' : work.lastKey());
     };
     return this.read(work, revision, finish, account);
   }
 
-  private openTail(work: RangeWork, revision: Revision, account?: CostAccount): RangeTail {
+  /** See `TailOwner`. */
+  openTail(parts: readonly TailPart[], revision: Revision, options: TailOptions = {}): Tail {
+    const { timers, log } = this.options;
+    const { account, mayBuffer = () => true } = options;
     const pin = this.pins.hold(revision);
-    const tail = new RangeTail(work, {
+    const tail = new Tail(parts, {
+      timers,
+      mayBuffer,
       read: (page, done) => this.read(page, revision, done, account),
+      onAborted: (leftBytes) =>
+        log.warn('aborted a large response that delayed a compaction or a snapshot', {
+          revision,
+          'unread-bytes': leftBytes,
+        }),
       isUrgent: () => revision < this.compactRevision || this.successor !== undefined,
       release: () => {
         this.tails.delete(tail);
@@ -487,6 +496,7 @@ export class Store {
       },
     });
     this.tails.add(tail);
+    tail.hurryIfUrgent();
     return tail;
   }
 
@@ -508,12 +518,7 @@ export class Store {
   }
 
   /** Runs a read at once, or pinned in slices. */
-  private read(
-    work: Work,
-    pinned: Revision,
-    done: () => void,
-    account?: CostAccount,
-  ): Pending | undefined {
+  read(work: Work, pinned: Revision, done: () => void, account?: CostAccount): Pending | undefined {
     assert(!this.isClosed, 'the store is open');
     if (tryNow(work, account)) {
       done();
@@ -559,11 +564,15 @@ export class Store {
   deleteRange(
     request: DeleteRangeRequest,
     done: (answer: DeleteResult) => void,
-    space?: KeySpace,
+    response?: ResponseOptions,
   ): void {
     const writer = this.beginWrite();
-    const work = new DeleteWork(this.source, request, writer, space);
-    this.write(work, writer, () => done(work.result()));
+    const work = new DeleteWork(this.source, request, writer, response);
+    this.write(work, writer, () => {
+      const result = work.result();
+      if (result.rest === undefined) done(result);
+      else this.deliverWithRest(result, done);
+    });
   }
 
   /** Deletes the keys attached to a lease, in key order. */
@@ -588,8 +597,23 @@ export class Store {
     const work = new TxnWork(this.source, this.options.leases, request, view, writer);
     this.write(work, writer, () => {
       countCalls(this.options.metrics, work.calls);
-      done(work.refusal ?? work.result());
+      if (work.hasRest) this.deliverWithRest(work.result(), done);
+      else done(work.refusal ?? work.result());
     });
+  }
+
+  /** `done` may apply later entries before it opens the tail, so the records are held meanwhile. */
+  private deliverWithRest<Result extends DeleteResult | TxnResult>(
+    result: Result,
+    done: (answer: Result) => void,
+  ): void {
+    const pin = this.pins.hold(result.revision - 1);
+    const use: Pending = { cancel: () => undefined };
+    this.pending.add(use);
+    done({ ...result, tailOwner: this });
+    this.pending.delete(use);
+    pin.release();
+    this.endIfUnused();
   }
 
   private beginWrite(): Writer {
@@ -657,7 +681,7 @@ export class Store {
       // failpoint: compactAfterCommitScheduledCompact
     });
     this.compactions.add({ revision, previous, isPreviousFinished }, whenFinished);
-    for (const tail of this.tails) tail.resume();
+    for (const tail of this.tails) tail.hurryIfUrgent();
   }
 
   /**
@@ -670,7 +694,7 @@ export class Store {
     this.whenUnused = unused;
     this.source.values.close();
     this.compactions.moveTo(successor.compactions);
-    for (const tail of this.tails) tail.resume();
+    for (const tail of this.tails) tail.hurryIfUrgent();
     this.endIfUnused();
   }
 

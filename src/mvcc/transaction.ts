@@ -87,6 +87,9 @@ export class TxnWork implements Work {
   /** Beside those of the writer: comparisons and checks; without one, everything. */
   readonly calls: StoreCalls = { ranges: 0, puts: 0, deletes: 0, putBytes: 0 };
 
+  /** A delete has left records to a tail. */
+  hasRest = false;
+
   private phase: Phase = 'compare';
   private readonly source: RecordSource;
   private readonly leases: LeasePort;
@@ -259,6 +262,7 @@ export class TxnWork implements Work {
     if (progress !== 'done') return progress;
     const result = this.deletion.result();
     this.deletion = undefined;
+    this.hasRest ||= result.rest !== undefined;
     this.add(node, result, result.prevKvsBytes);
     return 'done';
   }
@@ -279,7 +283,9 @@ export class TxnWork implements Work {
 
   private newDeletion(request: DeleteRangeRequest, writer: Writer): DeleteWork {
     const deletion = this.wantsRecords() ? request : { ...request, prevKv: false };
-    return new DeleteWork(this.source, deletion, writer, this.view.response?.space);
+    const { response } = this.view;
+    const headBytes = response?.headBytes && response.headBytes - this.totalBytes;
+    return new DeleteWork(this.source, deletion, writer, { space: response?.space, headBytes });
   }
 
   private executeRange(request: RangeRequest, node: TxnNode, slice: Slice): Progress {

@@ -8,7 +8,7 @@ import { Registry } from '../base/metrics.js';
 import { type UsageQuery, type UsageSummary, UsageTally } from '../base/usage-tally.js';
 import type { Host } from '../host/host.js';
 import { storeMetrics } from '../mvcc/metrics.js';
-import type { RangeTail } from '../mvcc/range-tail.js';
+import type { Tail } from '../mvcc/tail.js';
 import { type RangeAnswer, Store } from '../mvcc/store.js';
 import type { Opened } from '../server/state/open-database.js';
 import {
@@ -83,12 +83,13 @@ export class DatabaseReader {
   }
 }
 
-function nextPage(tail: RangeTail): Promise<Uint8Array> {
-  return new Promise((resolve) => {
-    tail.attach((chunks) => {
+function nextPage(tail: Tail): Promise<Uint8Array> {
+  return new Promise((resolve, reject) => {
+    const take = (chunks: readonly Uint8Array[]): boolean => {
       resolve(concatBytes(chunks));
       return false;
-    });
+    };
+    tail.attach(take, () => reject(new Error('the database changed while it was being read')));
     tail.resume();
   });
 }

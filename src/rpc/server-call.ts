@@ -30,11 +30,13 @@ export interface CallEvents {
   onHalfClose(): void;
 }
 
-/** The end of a very large response, produced as the client reads. It cannot fail. */
+/** The end of a very large message, produced as the client reads. Pages end between two fields. */
 export interface ResponseTail {
   readonly sizeBytes: number;
-  /** Starts paused. `write` returns false to ask for a pause until `resume`. */
-  attach(write: (chunks: readonly Uint8Array[]) => boolean): void;
+  /** Starts paused. `write` returns false to ask for a pause until `resume`. No page follows `abort`. */
+  attach(write: (chunks: readonly Uint8Array[]) => boolean, abort: () => void): void;
+  /** Of a stream's message, while this tail is open: the same bytes for another reader. */
+  duplicate?(): ResponseTail;
   resume(): void;
   /** Allows the reuse of all pages before the one being written, except their last `queuedBytes`. */
   reclaim(queuedBytes: number): void;
@@ -101,9 +103,12 @@ export interface ServerCall {
 
   /** Unary: the message, and status OK. The bytes must not change any more. */
   respond(message: Uint8Array): void;
-  /** The same, with the message in pieces. A `tail` continues them, and needs `acceptsTail`. */
+  /** The same, with the message in pieces. A `tail` continues them, and needs one of the next two. */
   respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void;
+  /** It takes the tail of a Range, whose fields are out of order. */
   readonly acceptsTail?: boolean;
+  /** It takes any tail whose fields are in order, and delivers all of it. */
+  readonly sendsTail?: boolean;
   /** Ends the call with a status. */
   finish(code: StatusCode, message: string, retryAfterMs?: number): void;
   fail(error: EtcdError): void;
@@ -115,7 +120,8 @@ export interface ServerCall {
    * `onDrain` will tell when to go on.
    */
   send(message: Uint8Array): boolean;
-  sendChunks(chunks: readonly Uint8Array[]): boolean;
+  /** After a `tail`, nothing may be sent before `onDrain`, unless this returns true. */
+  sendChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): boolean;
   /** A lasting listener, called each time output has drained after `send` said false. */
   onDrain(run: () => void): void;
 

@@ -11,6 +11,7 @@ import { GATEWAY_REQUESTS_PER_TURN, JSON_PIECE_CHARACTERS } from '../../base/lim
 import type { AnswerGate } from '../../rpc/answer-gate.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import { callLocally, type LocalCall, type LocalCallOptions } from '../../rpc/grpc/local-call.js';
+import type { ResponseTail } from '../../rpc/server-call.js';
 import type { MethodDescription } from '../../wire/description.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { parseJson } from '../../wire/json/json-read.js';
@@ -18,6 +19,7 @@ import { JsonValues } from '../../wire/json/json-values.js';
 import { JsonWriter, quotedForPages } from '../../wire/json/json-write.js';
 import type { BodyBudget, BodyHolder } from './body-budget.js';
 import type { GatewayClient, GatewayClientEvents } from './client.js';
+import { MessageText } from './message-text.js';
 import { type OutputQueue, UNQUEUED_BYTES_MAX } from './output-queue.js';
 
 export interface GatewayCallPorts {
@@ -47,9 +49,9 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
   private requestsLeft = GATEWAY_REQUESTS_PER_TURN;
 
   /** The message that is being written. */
-  private writer: JsonWriter | undefined;
+  private writer: MessageText | undefined;
   /** Measures that message first, if the client needs its size. */
-  private meter: JsonWriter | undefined;
+  private meter: MessageText | undefined;
   private measuredBytes = 0;
   private prefix = '';
   private messageBytes = 0;
@@ -69,7 +71,7 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     this.values = new JsonValues(JSON_SHARE * grpc.options.receiveBytesMax);
     const budget = method.serverStreaming ? grpc.httpBudget : grpc.answerBudget;
     this.gate = grpc.openGate(options.peer, () => this.cut(), budget);
-    this.options = { ...options, gate: this.gate };
+    this.options = { ...options, gate: this.gate, readsTail: true };
     client.receive(this);
     // It may be silent for long: a stop ends streams, and waits for all else.
     if (client.isOpenEnded && method.clientStreaming) this.begin();
@@ -182,22 +184,30 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
     this.onChunks([message]);
   }
 
-  onChunks(chunks: readonly Uint8Array[]): void {
-    const { response, serverStreaming } = this.method;
+  onChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
     if (this.isOver) return;
-    this.writer = new JsonWriter(response, chunks, serverStreaming ? quotedForPages : undefined);
-    this.prefix = serverStreaming ? '{"result":' : '';
-    this.messageBytes = this.writer.leftBytes;
+    this.writer = this.textOf(chunks, tail);
+    this.prefix = this.method.serverStreaming ? '{"result":' : '';
+    this.messageBytes = this.writer.json.leftBytes;
     // JSON is less than 16 times as long as its message, so a short one is a single piece.
-    if (this.messageBytes <= UNQUEUED_BYTES_MAX) {
+    if (tail === undefined && this.messageBytes <= UNQUEUED_BYTES_MAX) {
       this.writePiece();
       return;
     }
-    if (this.client.announce !== undefined) {
-      this.meter = new JsonWriter(response, chunks, quotedForPages);
+    const events = { onPage: () => this.onDrain(), onAbort: () => this.cut() };
+    this.writer.attach(events);
+    if (this.client.announce !== undefined && !this.isOver) {
+      this.meter = this.textOf(chunks, tail?.duplicate?.());
+      this.meter.attach(events);
       this.measuredBytes = `${this.prefix}}`.length;
     }
     this.onDrain();
+  }
+
+  private textOf(chunks: readonly Uint8Array[], tail: ResponseTail | undefined): MessageText {
+    const { response, serverStreaming } = this.method;
+    const quote = serverStreaming ? quotedForPages : undefined;
+    return new MessageText(new JsonWriter(response, chunks, quote, tail?.sizeBytes), tail);
   }
 
   onStatus(status: GrpcStatus): void {
@@ -217,8 +227,9 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
   }
 
   private readonly writePiece = (): number => {
-    const { client, gate, method, writer } = this;
-    if (writer === undefined) return 0;
+    const { client, gate, method } = this;
+    if (this.writer === undefined || !(this.meter ?? this.writer).isReady()) return 0;
+    const writer = this.writer.json;
     if (!this.measurePiece()) {
       // The client waits for the member here, and must not be taken for one that does not read.
       gate.noteProgress(JSON_PIECE_CHARACTERS);
@@ -243,7 +254,7 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
 
   /** Returns whether the message can be written: its size is announced, or not needed. */
   private measurePiece(): boolean {
-    const { meter } = this;
+    const meter = this.meter?.json;
     if (meter === undefined) return true;
     this.measuredBytes += meter.measureNext();
     if (!meter.isDone()) return false;
@@ -285,6 +296,8 @@ export class GatewayCall implements GatewayClientEvents, BodyHolder {
 
   private close(): void {
     this.isOver = true;
+    this.writer?.cancel();
+    this.meter?.cancel();
     this.writer = undefined;
     this.meter = undefined;
     // The connection may keep this call for as long as its client sends the rest of the body.

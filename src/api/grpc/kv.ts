@@ -8,8 +8,9 @@
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
 import { fail } from '../../base/assert.js';
+import { sizeOf } from '../../base/bytes.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
+import type { DeleteResult, ResponseOptions, TxnResult } from '../../mvcc/answers.js';
 import { translateRecord } from '../../mvcc/record-translation.js';
 import type { RangeStreamMessage } from '../../mvcc/range-stream.js';
 import {
@@ -18,6 +19,7 @@ import {
   encodeRangeResponse,
   encodeRangeStreamResponse,
   encodeTxnResponse,
+  encodeWithTail,
 } from '../../mvcc/response.js';
 import type { RangeAnswer } from '../../mvcc/store.js';
 import { isReadOnlyTxn } from '../../mvcc/transaction.js';
@@ -51,7 +53,13 @@ import {
   txnAttributes,
   writeTraced,
 } from './traced-work.js';
-import { discardedError, LargeReads, responseOfWrite } from './large-responses.js';
+import {
+  discardedError,
+  LargeReads,
+  responseOfWrite,
+  tailOptions,
+  unsendableError,
+} from './large-responses.js';
 import { addProbes, removeProbes } from '../range-probes.js';
 import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
@@ -314,7 +322,8 @@ class KvService {
   ): void {
     writeFor(this.server, call, { kind, bytes, response }, (outcome) => {
       if (outcome === Errors.userEmpty) call.fail(this.refusalOfStranger(kind, bytes));
-      else answer(call, isEtcdError(outcome) ? outcome : this.encode(outcome, call, unprobed));
+      else if (isEtcdError(outcome)) call.fail(outcome);
+      else this.respond(outcome, call, unprobed);
     });
   }
 
@@ -326,26 +335,34 @@ class KvService {
     return closedBy(this.server.state, { costBytes }) ?? Errors.userEmpty;
   }
 
-  private encode(
-    outcome: Applied,
-    call: ServerCall,
-    unprobed: TxnRequest | undefined,
-  ): readonly Uint8Array[] | EtcdError {
-    switch (outcome.kind) {
-      case 'put': {
-        const prevKv = outcome.prevKv && call.space && translateRecord(call.space, outcome.prevKv);
-        const result = prevKv === undefined ? outcome : { ...outcome, prevKv };
-        return encodePutResponse(result, this.server.header(outcome.revision), this.arena);
-      }
-      case 'delete-range':
-        return encodeDeleteRangeResponse(outcome, this.server.header(outcome.revision), this.arena);
-      case 'txn': {
-        if (outcome.isDiscarded) return discardedError(outcome, this.server.options);
-        const result = unprobed ? removeProbes(outcome, unprobed) : outcome;
-        return encodeTxnResponse(result, this.server.header(outcome.revision), this.arena);
-      }
-      default:
-        return fail('a key-value request must return a key-value result');
+  private respond(outcome: Applied, call: ServerCall, unprobed: TxnRequest | undefined): void {
+    if (outcome.kind === 'put') {
+      const prevKv = outcome.prevKv && call.space && translateRecord(call.space, outcome.prevKv);
+      const result = prevKv === undefined ? outcome : { ...outcome, prevKv };
+      answer(call, encodePutResponse(result, this.server.header(outcome.revision), this.arena));
+    } else if (outcome.kind === 'delete-range') this.respondWithRecords(outcome, call);
+    else if (outcome.kind !== 'txn') fail('a key-value request must return a key-value result');
+    else if (outcome.isDiscarded) call.fail(discardedError(outcome, this.server.options));
+    else this.respondWithRecords(unprobed ? removeProbes(outcome, unprobed) : outcome, call);
+  }
+
+  private respondWithRecords(result: DeleteResult | TxnResult, call: ServerCall): void {
+    const header = this.server.header(result.revision);
+    if (result.tailOwner === undefined) {
+      const chunks =
+        result.kind === 'txn'
+          ? encodeTxnResponse(result, header, this.arena)
+          : encodeDeleteRangeResponse(result, header, this.arena);
+      answer(call, unsendableError(result, sizeOf(chunks)) ?? chunks);
+      return;
+    }
+    const { head, parts } = encodeWithTail(result, header);
+    const tail = result.tailOwner.openTail(parts, result.revision - 1, tailOptions(call));
+    const error = unsendableError(result, sizeOf(head) + tail.sizeBytes);
+    if (error === undefined) call.respondChunks(head, tail);
+    else {
+      tail.cancel();
+      call.fail(error);
     }
   }
 

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Code } from '../../base/errors.js';
 import { memoryBudgets } from '../../config/memory-budgets.js';
-import { LargeReads, responseOfWrite } from './large-responses.js';
+import { LargeReads, responseOfWrite, unsendableError } from './large-responses.js';
 
 const MIB = 1_048_576;
 
@@ -147,4 +148,12 @@ test('a single operation that cannot fit in memory is refused with its own cause
   assert.equal(attempt.allows(200 * MIB, 200 * MIB), false);
   attempt.retryOrFail();
   assert.match(events.join(), /memory limit of 256 MiB; read the keys in pages/);
+});
+
+test("a delete whose response exceeds gRPC's limit reports that it was applied", () => {
+  const result = { kind: 'delete-range', revision: 5, deleted: 9 };
+  assert.equal(unsendableError(result, 2 ** 31 - 1), undefined);
+  const { code, message } = unsendableError(result, 2 ** 31);
+  assert.equal(code, Code.failedPrecondition);
+  assert.match(message, /the delete was applied \(revision 5, deleted 9\)/);
 });

@@ -9,8 +9,9 @@
 //   too large, also counting those that its client has not read, only the response is discarded.
 
 import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
-import { RANGE_HEAD_BYTES } from '../../base/limits.js';
-import type { ResponseOptions, TxnResult } from '../../mvcc/answers.js';
+import { RANGE_HEAD_BYTES, SEND_BYTES_MAX } from '../../base/limits.js';
+import type { DeleteResult, ResponseOptions, TxnResult } from '../../mvcc/answers.js';
+import type { TailOptions } from '../../mvcc/tail.js';
 import type { Pending } from '../../mvcc/work.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { MemberView } from '../server-views.js';
@@ -20,6 +21,9 @@ import { goOnIfRoom } from './answers.js';
 const TXN_RESPONSE_BYTES_MAX = 256 * 1_048_576;
 /** A writing Txn may return this much even if its client has not read earlier responses. */
 const TXN_RESPONSE_GRANTED_BYTES = 4 * 1_048_576;
+
+/** Deleted records past this size are read as the client consumes them. */
+const WRITE_HEAD_BYTES = 524_288;
 
 /** The measured peak RSS of a member beyond a response that it holds whole. */
 const RESERVED_BYTES = 116 * 1_048_576;
@@ -64,14 +68,35 @@ export function responseOfWrite(call: ServerCall, budgets: Budgets): ResponseOpt
     totalBytes <= TXN_RESPONSE_GRANTED_BYTES ||
     (!call.isOver() &&
       !isOverLimit(budgets, totalBytes + (call.backlogBytes?.() ?? 0), largestBytes));
-  return { space: call.space, allows };
+  return { space: call.space, allows, headBytes: call.sendsTail ? WRITE_HEAD_BYTES : undefined };
 }
 
-export function discardedError({ revision, succeeded }: TxnResult, budgets: Budgets): EtcdError {
+/** The budget for unread responses counts all tails in full, so they fit in memory while it lasts. */
+export function tailOptions(call: ServerCall): TailOptions {
+  return { account: call.origin, mayBuffer: () => !isBudgetSpent(call) };
+}
+
+export function discardedError(result: TxnResult, budgets: Budgets): EtcdError {
+  return appliedError(result, `and the unread responses before it exceed ${limitText(budgets)}`);
+}
+
+export function unsendableError(
+  result: DeleteResult | TxnResult,
+  sizeBytes: number,
+): EtcdError | undefined {
+  if (sizeBytes <= SEND_BYTES_MAX) return undefined;
+  return appliedError(result, "exceeds gRPC's limit of 2 GiB");
+}
+
+/** Clients and proxies would retry ResourceExhausted, which is HTTP 429, and apply the write twice. */
+function appliedError(result: DeleteResult | TxnResult, excess: string): EtcdError {
+  const outcome =
+    result.kind === 'txn'
+      ? `txn was applied (revision ${result.revision}, succeeded ${result.succeeded})`
+      : `delete was applied (revision ${result.revision}, deleted ${result.deleted})`;
   return etcdError(
-    Code.resourceExhausted,
-    `etcdserver: the txn was applied (revision ${revision}, succeeded ${succeeded}), but its ` +
-      `response and the unread responses before it exceed ${limitText(budgets)}; do not repeat it, ${ADVICE}`,
+    Code.failedPrecondition,
+    `etcdserver: the ${outcome}, but its response ${excess}; do not repeat it, ${ADVICE}`,
   );
 }
 
@@ -140,7 +165,7 @@ export class LargeReads {
     return streams.size;
   }
 
-  /** A compaction makes the member buffer every tail, so tails must fit in the budget too. */
+  /** A compaction aborts a slow client's tail unless all tails fit in the budget. */
   allowsTail(call: ServerCall): boolean {
     return this.holder === call || !isBudgetSpent(call);
   }
@@ -155,6 +180,7 @@ export class LargeReads {
     return {
       space: call.space,
       account: call.origin,
+      mayBuffer: () => !isBudgetSpent(call),
       allows: (totalBytes, largestBytes) => {
         const { options } = this.server;
         const isTooLarge = isOverLimit(options, totalBytes, largestBytes);

@@ -9,7 +9,8 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import type { LeaseId } from '../../base/units.js';
 import { SlicedSort } from '../../mvcc/sliced-sort.js';
-import { type Pending, runAsJob, tryNow } from '../../mvcc/work.js';
+import type { Tail } from '../../mvcc/tail.js';
+import type { Pending } from '../../mvcc/work.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import { keysRefusal, leaseRefusal } from '../../server/state/access.js';
 import { LEASE_COST_BYTES } from '../../server/state/quota.js';
@@ -29,11 +30,12 @@ import {
   newLeaseTimeToLiveResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { answer, endWithCall, guardStream } from './answers.js';
+import { answer, guardStream } from './answers.js';
 import { callerRefusal, identityOf, userRefusal, writeFor } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
-import { LongList, PART_ITEMS } from './long-list.js';
+import { tailOptions } from './large-responses.js';
+import { LongList, LongLists, PART_ITEMS } from './long-list.js';
 import { writeTraced } from './traced-work.js';
 import { KeepAliveStreams } from './keep-alive.js';
 import type { LeaseServer } from '../server-views.js';
@@ -42,14 +44,17 @@ import { encodeLeaseKeys } from '../lease-keys.js';
 /** An answer without a list is shorter; an item of the list of leases takes so much at most. */
 const SHORT_BYTES = 100;
 const STATUS_BYTES_MAX = 13;
+/** A follower lists this many keys from its own state, because it would hold the leader's list whole. */
+const OWN_KEYS_MIN = 1024;
 
 export function leaseHandlers(server: LeaseServer): Handlers<'Lease'> {
   const keepAlives = new KeepAliveStreams(server);
+  const lists = new LongLists(server.host);
   return {
     'Lease.LeaseGrant': (call, request, bytes) => grant(server, call, request, bytes),
     'Lease.LeaseRevoke': (call, request, bytes) => revoke(server, call, request, bytes),
     'Lease.LeaseTimeToLive': (call, request) => timeToLive(server, call, request),
-    'Lease.LeaseLeases': (call) => leases(server, call),
+    'Lease.LeaseLeases': (call) => leases(server, call, lists),
     'Lease.LeaseKeepAlive': (call) => {
       const { streamFailures } = server.metrics.server;
       const broken = (): void => {
@@ -119,37 +124,47 @@ function timeToLive(
   call: ServerCall,
   { id, keys }: LeaseTimeToLiveRequest,
 ): void {
-  const ask = (): void => {
+  const begin = (): void => {
+    const { lessor } = server.state;
+    if (!keys || lessor.isPrimary || (lessor.find(id)?.keysCount ?? 0) < OWN_KEYS_MIN) ask(false);
+    else server.read((error) => (error === undefined ? ask(true) : call.fail(error)));
+  };
+  const ask = (listsOwnKeys: boolean): void => {
+    if (call.isOver()) return;
     const who = keys ? identityOf(server, call) : NOBODY;
     const { revision } = server.state.auth;
     if (isEtcdError(who)) {
       call.fail(who);
       return;
     }
-    const asked = { id, isRenewal: false, isFromPeer: false, wantsKeys: keys };
+    const asked = { id, isRenewal: false, isFromPeer: false, wantsKeys: keys && !listsOwnKeys };
     let listing: Pending | undefined;
     const question = server.leases.ask(asked, (lease) => {
       if (isEtcdError(lease)) {
         call.fail(lease);
         return;
       }
-      const response = timeToLiveOf(server, call.space?.lease(id) ?? id, lease);
+      const listed = lease && listsOwnKeys ? server.state.lessor.find(id) : lease;
+      const response = timeToLiveOf(server, call.space?.lease(id) ?? id, listed && lease);
       const head = withHeader(currentHeader(server), encodeLeaseTimeToLiveResponse(response));
       let refusal: EtcdError | undefined;
       // The leader may know more keys than this member, so the listed ones are authorized.
-      const select = (part: string[]): string[] => {
+      const inspect = (part: string[]): void => {
         refusal ??= keysRefusal(server.state, who, part, 'read');
-        return keysWithin(part, call.space?.prefix ?? '');
       };
-      const respond = (chunks: Uint8Array[]): void => {
+      const respond = (chunks: readonly Uint8Array[], tail?: Tail): void => {
         const { auth } = server.state;
         if (keys && auth.isEnabled && auth.revision !== revision)
           refusal ??= Errors.authOldRevision;
-        answer(call, refusal ?? [...head, ...chunks]);
+        if (refusal === undefined) return call.respondChunks([...head, ...chunks], tail);
+        tail?.cancel();
+        call.fail(refusal);
       };
-      if (!keys || lease === undefined) respond([]);
-      else if (lease.keysCount > PART_ITEMS && !call.reserve('read')) call.whenRoom(ask);
-      else listing = encodeLeaseKeys(server, lease, select, respond);
+      const tail = call.sendsTail ? tailOptions(call) : undefined;
+      const options = { prefix: call.space?.prefix, inspect, tail };
+      if (!keys || listed === undefined) respond([]);
+      else if (listed.keysCount > PART_ITEMS && !call.reserve('read')) call.whenRoom(begin);
+      else listing = encodeLeaseKeys(server, listed, options, respond);
     });
     call.onCancel(() => {
       question.cancel();
@@ -158,12 +173,7 @@ function timeToLive(
   };
   const { lessor } = server.state;
   const isShort = !keys || (lessor.find(id)?.keysCount ?? 0) === 0;
-  whenRead(call, isShort ? SHORT_BYTES : undefined, ask);
-}
-
-/** A tenant's lease also has keys outside its key space, such as the owner key. */
-function keysWithin(stored: string[], prefix: string): string[] {
-  return stored.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
+  whenRead(call, isShort ? SHORT_BYTES : undefined, begin);
 }
 
 /** Without keys and header. What has expired and is not revoked yet has a negative time. */
@@ -178,12 +188,12 @@ export function timeToLiveOf(
 }
 
 /** What this member knows; on the leader those that end first come first. */
-function leases(server: LeaseServer, call: ServerCall): void {
+function leases(server: LeaseServer, call: ServerCall, lists: LongLists): void {
   const { lessor } = server.state;
   const make = (): LongList<LeaseId> => {
-    const { ids: all, expiriesUs: endsUs } = lessor.all();
+    const { ids: all, expiriesUs: endsUs } = server.state.lessor.all();
     // Without a primary none has an end: they stay as they are.
-    const sort = lessor.isPrimary
+    const sort = server.state.lessor.isPrimary
       ? new SlicedSort(all.length, (a, b) => endsUs[a] - endsUs[b])
       : undefined;
     return new LongList(all, encodeIds, sort);
@@ -195,7 +205,7 @@ function leases(server: LeaseServer, call: ServerCall): void {
       return;
     }
     const head = headerOnly(currentHeader(server));
-    answerList(server, call, { head, itemsCount: lessor.size, make }, tell);
+    lists.answer(call, { head, itemsCount: lessor.size, make }, tell);
   };
   whenRead(call, SHORT_BYTES + lessor.size * STATUS_BYTES_MAX, tell);
 }
@@ -233,25 +243,4 @@ function encodeIds(part: LeaseId[]): Uint8Array {
 function whenRead(call: ServerCall, answerBytes: number | undefined, run: () => void): void {
   if (call.hasRoom(answerBytes)) run();
   else call.whenRoom(() => whenRead(call, answerBytes, run));
-}
-
-/** Of long lists a connection may have few in the making; the others begin anew later. */
-function answerList<Item>(
-  server: LeaseServer,
-  call: ServerCall,
-  response: {
-    readonly head: readonly Uint8Array[];
-    readonly itemsCount: number;
-    readonly make: () => LongList<Item>;
-  },
-  again: () => void,
-): void {
-  if (response.itemsCount > PART_ITEMS && !call.reserve('read')) {
-    call.whenRoom(again);
-    return;
-  }
-  const list = response.make();
-  const finish = (): void => answer(call, [...response.head, ...list.chunks]);
-  if (tryNow(list)) finish();
-  else endWithCall(call, runAsJob(server.host.jobs, 'normal', list, finish));
 }

@@ -72,26 +72,45 @@ export function fragments(
   batch: EventBatch,
   bytesMax: number,
 ): MessageChunks[] {
-  const headBytes = encodeHead(header, id, false).length;
-  const parts: MessageChunks[] = [];
-  let events: Uint8Array[] = [];
-  let sizeBytes = headBytes + FRAGMENT_BYTES;
-  const close = (isLast: boolean): void => {
-    const head = encodeHead(header, id, !isLast);
-    parts.push({
-      chunks: [head, ...events],
-      sizeBytes: sizeBytes - (isLast ? FRAGMENT_BYTES : 0),
-    });
-    events = [];
-    sizeBytes = headBytes + FRAGMENT_BYTES;
-  };
-  for (const event of batch.events) {
-    if (events.length > 0 && sizeBytes + event.length >= bytesMax) close(false);
-    events.push(event);
-    sizeBytes += event.length;
+  const fragmenter = new Fragmenter(header, id, bytesMax);
+  return [...fragmenter.add(batch.events), fragmenter.end()];
+}
+
+export class Fragmenter {
+  private readonly head: Uint8Array;
+  private readonly lastHead: Uint8Array;
+  private readonly bytesMax: number;
+  private events: Uint8Array[] = [];
+  private eventsBytes = 0;
+
+  constructor(header: Uint8Array, id: bigint, bytesMax: number) {
+    this.head = encodeHead(header, id, true);
+    this.lastHead = encodeHead(header, id, false);
+    this.bytesMax = bytesMax;
   }
-  close(true);
-  return parts;
+
+  /** Returns the fragments that these events complete. */
+  add(events: readonly Uint8Array[]): MessageChunks[] {
+    const parts: MessageChunks[] = [];
+    for (const event of events) {
+      const sizeBytes = this.head.length + this.eventsBytes + event.length;
+      if (this.events.length > 0 && sizeBytes >= this.bytesMax) parts.push(this.take(this.head));
+      this.events.push(event);
+      this.eventsBytes += event.length;
+    }
+    return parts;
+  }
+
+  end(): MessageChunks {
+    return this.take(this.lastHead);
+  }
+
+  private take(head: Uint8Array): MessageChunks {
+    const part = { chunks: [head, ...this.events], sizeBytes: head.length + this.eventsBytes };
+    this.events = [];
+    this.eventsBytes = 0;
+    return part;
+  }
 }
 
 function encodeHead(header: Uint8Array, id: bigint, isFragment: boolean): Uint8Array {

@@ -51,9 +51,16 @@ import { SHARED_MARK } from '../methods/sharing.js';
 import { CallGrant } from './call-grant.js';
 import { identityOf, rechecksOpenCalls } from './callers.js';
 import type { Handlers } from './handlers.js';
+import { LargeRevision } from './large-revision.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
-import { controlMessage, DUPLICATE_ID, EventMessages, fragments } from './watch-messages.js';
+import {
+  controlMessage,
+  DUPLICATE_ID,
+  EventMessages,
+  Fragmenter,
+  fragments,
+} from './watch-messages.js';
 import { ConnectionPace, WatchPace } from '../../mvcc/watch/watch-pace.js';
 import type { WatchServer } from '../server-views.js';
 
@@ -63,6 +70,10 @@ const LOGIN_CHECK_MS = 1000;
 const LOGIN_NEEDED = etcdError(
   Code.unavailable,
   'etcdserver: the credentials of this watch stream are no longer valid; log in and open it again',
+);
+const READ_TOO_SLOWLY = etcdError(
+  Code.unavailable,
+  'etcdserver: the client read a large revision too slowly and delayed a compaction or a snapshot; open the watch again',
 );
 /** The `authRevision` of a cancelled watcher that is still in the feed. */
 const REVOKED = -1;
@@ -155,6 +166,9 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private hasEnded = false;
   /** More waits to be sent than is healthy. */
   private isFull = false;
+  /** While it is being sent, the stream counts as full, and control messages wait in `held`. */
+  private large: LargeRevision | undefined = undefined;
+  private held: (readonly Uint8Array[])[] | undefined = undefined;
   /** Others of the connection have left no room; the call tells when there is some. */
   private isWaiting = false;
   /** Watchers that are told about progress: whether they had no event since the last time. */
@@ -173,7 +187,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.server.metrics.store.watchStreams.value += 1;
     service.streams.add(this);
     call.onCancel(() => this.end());
-    call.onDrain(() => this.drained());
+    call.onDrain(() => (this.large === undefined ? this.drained() : this.large.onDrain()));
   }
 
   get space(): KeySpace | undefined {
@@ -186,6 +200,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.service.streams.delete(this);
     this.server.metrics.store.watchStreams.value -= 1;
     this.progressTimer?.cancel();
+    this.large?.cancel();
     this.count(-this.bytes);
     this.server.watch.removeAll(this.watchers.values());
   }
@@ -452,7 +467,9 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   // ------------------------------------------------------------------------------------ output
 
   private tell(revision: Revision, fields: Partial<WatchResponse>): void {
-    this.sent(this.call.sendChunks(controlMessage(this.server.header(revision), fields)));
+    const message = controlMessage(this.server.header(revision), fields);
+    if (this.held === undefined) this.sent(this.call.sendChunks(message));
+    else this.held.push(message);
   }
 
   private sent(hasRoom: boolean): void {
@@ -505,13 +522,41 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     if (this.quiet.size > 0 && this.quiet.has(watcher)) this.quiet.set(watcher, false);
     const message = this.service.messages.whole(header, watcher.id, batch);
     const bytesMax = this.server.options.requestBytesMax + GRPC_OVERHEAD_BYTES;
-    if (!watcher.isFragmented || message.sizeBytes < bytesMax || batch.events.length < 2) {
+    const isWhole = !watcher.isFragmented || message.sizeBytes < bytesMax;
+    if (batch.rest !== undefined) {
+      const fragmenter = new Fragmenter(header, watcher.id, isWhole ? Infinity : bytesMax);
+      if (isWhole && this.call.sendsTail) this.beginLarge().sendWhole(message.chunks, batch.rest);
+      else this.beginLarge().sendInParts(fragmenter, batch.events, batch.rest);
+      return;
+    }
+    if (isWhole || batch.events.length < 2) {
       this.sent(this.call.sendChunks(message.chunks));
       return;
     }
     for (const part of fragments(header, watcher.id, batch, bytesMax)) {
       this.sent(this.call.sendChunks(part.chunks));
     }
+  }
+
+  private beginLarge(): LargeRevision {
+    const held: (readonly Uint8Array[])[] = [];
+    this.held = held;
+    this.isFull = true;
+    this.large = new LargeRevision(this.call, {
+      onAbort: () => this.fail(READ_TOO_SLOWLY),
+      onSent: (hasRoom) => {
+        this.large = undefined;
+        this.held = undefined;
+        this.isFull = false;
+        this.sent(hasRoom);
+        for (const message of held) this.sent(this.call.sendChunks(message));
+        // The feed can be in the middle of a delivery, which a resumed request must not disturb.
+        this.server.host.timers.endOfTurn(() => {
+          if (!this.isFull && !this.hasEnded) this.drained();
+        });
+      },
+    });
+    return this.large;
   }
 
   /** The id stays taken until the client cancels it, as with etcd. */

@@ -5,7 +5,8 @@
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { PEER_QUESTION_BYTES_MAX } from '../../base/limits.js';
 import type { LeaseId } from '../../base/units.js';
-import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
+import { concatBytes, EMPTY_BYTES, sizeOf } from '../../base/bytes.js';
+import type { Tail } from '../../mvcc/tail.js';
 import type { Pending } from '../../mvcc/work.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { type LeaseView, TAG_TIME_TO_LIVE } from '../../server/leases/lease-of-leader.js';
@@ -32,7 +33,6 @@ import type { LeaseServer } from '../server-views.js';
 import { encodeLeaseKeys } from '../lease-keys.js';
 
 const CONTENT_TYPE = ['Content-Type', 'application/protobuf'] as const;
-const JOINED_BYTES_MAX = 262_144;
 const LATE = 'waiting for node to catch up its applied index has timed out\n';
 
 export function answerLeaseQuestion(server: LeaseServer, exchange: HttpExchange): void {
@@ -97,32 +97,42 @@ function timeToLive(server: LeaseServer, exchange: HttpExchange, body: Uint8Arra
     // The member that asked fills in its own.
     response.header = newResponseHeader();
     const head = encodeLeaseTimeToLiveResponse(response);
-    const respond = (keys: Uint8Array[]): void => sendTimeToLive(exchange, [head, ...keys]);
-    if (asked?.keys) return encodeLeaseKeys(server, lease, (keys) => keys, respond);
-    respond([]);
-    return undefined;
+    let rest: Tail | undefined;
+    const respond = (keys: readonly Uint8Array[], tail?: Tail): void => {
+      rest = tail;
+      sendTimeToLive(exchange, [head, ...keys], tail);
+    };
+    if (!asked?.keys) {
+      respond([]);
+      return undefined;
+    }
+    const listing = encodeLeaseKeys(server, lease, { tail: { mayBuffer: () => false } }, respond);
+    return { cancel: () => (rest ?? listing)?.cancel() };
   });
 }
 
-/** Wraps the fields in a LeaseInternalResponse. A large one leaves as the peer reads it. */
-function sendTimeToLive(exchange: HttpExchange, fields: readonly Uint8Array[]): void {
-  const sizeBytes = fields.reduce((sum, { length }) => sum + length, 0);
+/** Wraps the fields in a LeaseInternalResponse. The tail leaves as the peer reads it. */
+function sendTimeToLive(exchange: HttpExchange, fields: readonly Uint8Array[], tail?: Tail): void {
+  let leftBytes = tail?.sizeBytes ?? 0;
+  const sizeBytes = sizeOf(fields) + leftBytes;
   const prefix = new Uint8Array(1 + sizeVarint(sizeBytes));
   prefix[0] = TAG_TIME_TO_LIVE;
   writeVarint(prefix, 1, sizeBytes);
-  const pieces = [prefix, ...fields];
-  if (sizeBytes <= JOINED_BYTES_MAX) {
-    exchange.respond(200, [CONTENT_TYPE], concatBytes(pieces));
+  const head = concatBytes([prefix, ...fields]);
+  if (tail === undefined) {
+    exchange.respond(200, [CONTENT_TYPE], head);
     return;
   }
-  let at = 0;
-  const write = (): void => {
-    while (at < pieces.length) if (!exchange.write(pieces[at++])) return;
-    exchange.end();
+  const write = (page: readonly Uint8Array[]): boolean => {
+    const hasRoom = exchange.write(concatBytes(page));
+    leftBytes -= sizeOf(page);
+    if (leftBytes === 0) exchange.end();
+    return hasRoom;
   };
   exchange.start(200, [CONTENT_TYPE, ['Content-Length', String(prefix.length + sizeBytes)]]);
-  exchange.onDrain(write);
-  write();
+  exchange.onDrain(() => tail.resume());
+  tail.attach(write, () => exchange.abort());
+  if (exchange.write(head)) tail.resume();
 }
 
 function ask(

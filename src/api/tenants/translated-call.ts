@@ -70,8 +70,8 @@ export class TranslatedCall implements ServerCall {
     return false;
   }
 
-  sendChunks(chunks: readonly Uint8Array[]): boolean {
-    if (this.translation.response === undefined) return this.call.sendChunks(chunks);
+  sendChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): boolean {
+    if (this.translation.response === undefined) return this.call.sendChunks(chunks, tail);
     return this.send(concatBytes(chunks));
   }
 
@@ -147,6 +147,10 @@ export class TranslatedCall implements ServerCall {
 
   get acceptsTail(): boolean {
     return this.translation.response === undefined && this.call.acceptsTail === true;
+  }
+
+  get sendsTail(): boolean {
+    return this.translation.response === undefined && this.call.sendsTail === true;
   }
 
   backlogBytes(): number {

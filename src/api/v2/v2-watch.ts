@@ -32,6 +32,7 @@ import type { V2Request } from './v2-request.js';
 const V2_EVENTS_PER_STEP = 64;
 
 const TAG_EVENTS = 0x5a;
+const TAG_FRAGMENT = 0x38;
 /** Only responses with events are longer. */
 const CONTROL_BYTES_MAX = 4096;
 
@@ -41,6 +42,7 @@ export function watch(call: V2Call, request: V2Request): void {
   /** The rest of the current response. The v3 stream is paused meanwhile. */
   let pending: EventReader | undefined;
   let pendingBytes = 0;
+  const deleted = new Map<string, number>();
   const finish = (): void => call.finish();
   const step = (): number => {
     const costBytes = Math.min(pendingBytes, JSON_PIECE_CHARACTERS);
@@ -56,6 +58,7 @@ export function watch(call: V2Call, request: V2Request): void {
       const next = pending.next();
       const event = next && pending.translate(path, next, nowMs);
       if (next === undefined) {
+        if (!pending.isFragment) deleted.clear();
         pending = undefined;
         call.gate.count(-pendingBytes);
         stream.resume();
@@ -95,7 +98,7 @@ export function watch(call: V2Call, request: V2Request): void {
       return;
     }
     stream.pause();
-    pending = new EventReader(parts);
+    pending = new EventReader(parts, deleted);
     pendingBytes = sizeBytes;
     if (sizeBytes <= UNQUEUED_BYTES_MAX) send();
     else sendLater();
@@ -105,6 +108,7 @@ export function watch(call: V2Call, request: V2Request): void {
     rangeEnd: flags.has('recursive') ? subtreeOf(path).rangeEnd : '',
     startRevision: waitIndex,
     prevKv: true,
+    fragment: true,
   });
   const stream = call.stream(watchMethods.watch.path, {
     onChunks,
@@ -121,14 +125,17 @@ export function watch(call: V2Call, request: V2Request): void {
 
 /** The events of one WatchResponse, each of whose chunks consists of whole fields. */
 class EventReader {
+  /** The next response continues the last revision. */
+  isFragment = false;
   private readonly chunks: readonly Uint8Array[];
   private position = 0;
   private reader = new Reader(EMPTY_BYTES);
   /** The revision at which each directory was deleted. */
-  private readonly deleted = new Map<string, number>();
+  private readonly deleted: Map<string, number>;
 
-  constructor(chunks: readonly Uint8Array[]) {
+  constructor(chunks: readonly Uint8Array[], deleted: Map<string, number>) {
     this.chunks = chunks;
+    this.deleted = deleted;
   }
 
   next(): Event | undefined {
@@ -137,6 +144,7 @@ class EventReader {
       if (reader.at < reader.end) {
         const tag = reader.tag();
         if (tag === TAG_EVENTS) return decodeEvent(reader.view());
+        this.isFragment ||= tag === TAG_FRAGMENT;
         reader.skip(tag);
       } else if (this.position === this.chunks.length) return undefined;
       else this.reader = new Reader(this.chunks[this.position++]);

@@ -16,13 +16,19 @@ import type { Revision } from '../../base/units.js';
 import { KeyValueFields } from '../key-value.js';
 import type { Pin } from '../pins.js';
 import type { Store } from '../store.js';
-import { addEvent, batchFrom, encodeEvent, newBatch } from './watch-events.js';
+import { UnreadEvents } from './unread-events.js';
+import {
+  addEvent,
+  batchFrom,
+  type EventBatch,
+  encodeEvent,
+  LARGE_RECORD_BYTES,
+  newBatch,
+} from './watch-events.js';
 import type { Interest, Watcher, WatcherIndex } from './watchers.js';
 import type { Slice } from '../work.js';
 
-/** From here on records lie in pages of their own, of which the cache keeps few. */
-export const LARGE_RECORD_BYTES = 1024;
-/** A quarter of those, as other walks need some, and this one's next part must push out none. */
+/** A quarter of the cached pages of large records, as other walks need some, and this one's next part must push out none. */
 const LARGE_FETCH_REVISIONS = BIG_PAGES_MAX / 4;
 
 /** How large the changes are that walks have read of late. */
@@ -44,6 +50,8 @@ export class ChangeSizes {
 /** In units of work.ts: reading a change with its key, and handing a batch to a watcher. */
 const VISITS_PER_CHANGE = 8;
 const VISITS_PER_DELIVERY = 8;
+/** Small batches stay in memory up to this multiple of `headBytes`, because a rest blocks its stream. */
+const SMALL_BATCHES_FACTOR = 4;
 
 /** 'level': nothing is missing at this moment. 'fetch': call `fetch` first. */
 export type CatchUpProgress = 'level' | 'again' | 'fetch';
@@ -52,6 +60,8 @@ export interface WalkBounds {
   /** Event bytes, and revisions, after which what is gathered is delivered. */
   readonly batchBytes: number;
   readonly batchRevisions: number;
+  /** Event bytes after which the rest of a revision is only measured. At least `batchBytes`. */
+  readonly headBytes: number;
   /** Revisions brought into memory together. */
   readonly fetchRevisions: number;
 }
@@ -84,6 +94,8 @@ export class CatchUp {
   /** Interests with a batch; everything in it belongs to revisions from `batchStart` on. */
   private gathered: Interest[] = [];
   private gatheredBytes = 0;
+  /** The part of it that small batches hold beyond `headBytes`. */
+  private excessBytes = 0;
   private batchStart: Revision;
   private isDelivering = false;
   /** Watchers of the last gathered interest that have not been looked at; -1: all of them. */
@@ -152,10 +164,13 @@ export class CatchUp {
         this.sub = 0;
         if (isFull) return false;
       }
+      const beforeBytes = this.gatheredBytes;
+      this.sub = sub;
       this.add(isDelete, record);
       this.options.sizes.add(record.length);
       this.sub = sub + 1;
-      isOver = slice.isOverWith(VISITS_PER_CHANGE, record.length);
+      const readBytes = Math.max(record.length, this.gatheredBytes - beforeBytes);
+      isOver = slice.isOverWith(VISITS_PER_CHANGE, readBytes);
       return !isOver;
     });
     if (isOver) return false;
@@ -203,7 +218,26 @@ export class CatchUp {
       interest.batch = newBatch(0);
       this.gathered.push(interest);
     }
-    addEvent(interest.batch, event, this.main);
+    if (this.mayHold(interest.batch, event.length)) addEvent(interest.batch, event, this.main);
+    else this.measure(interest, interest.batch, event.length);
+  }
+
+  private mayHold(batch: EventBatch, eventBytes: number): boolean {
+    const { headBytes, batchBytes } = this.options.bounds;
+    if (this.gatheredBytes <= headBytes) return true;
+    if (batch.rest !== undefined || batch.sizeBytes + eventBytes > batchBytes) return false;
+    this.excessBytes += eventBytes;
+    return this.excessBytes <= SMALL_BATCHES_FACTOR * headBytes;
+  }
+
+  private measure(interest: Interest, batch: EventBatch, eventBytes: number): void {
+    const { store, arena } = this.options;
+    const { main: revision, sub: firstSub } = this;
+    const hasPrevious = interest.wantsPrevious() && revision > this.previousFrom;
+    batch.rest ??= new UnreadEvents({ store, arena, interest, revision, firstSub, hasPrevious });
+    batch.rest.add(this.sub, eventBytes);
+    batch.sizeBytes += eventBytes;
+    batch.count++;
   }
 
   // ------------------------------------------------------------------------------------ delivering
@@ -219,6 +253,7 @@ export class CatchUp {
       this.watchersLeft = -1;
     }
     this.gatheredBytes = 0;
+    this.excessBytes = 0;
     this.batchStart = this.main;
     this.isDelivering = false;
     return true;
@@ -248,14 +283,14 @@ export class CatchUp {
     const { batch } = interest;
     if (batch === undefined) return;
     const part = batchFrom(batch, watcher.next);
-    if (part.events.length === 0) return;
+    if (part.count === 0) return;
     if (watcher.sink.hasRoom()) {
       watcher.next = this.main;
       watcher.sink.deliver(watcher, part);
       return;
     }
     // What lies before its first event may be compacted meanwhile.
-    watcher.next = part.revisions[0];
+    watcher.next = part.revisions[0] ?? part.rest?.revision;
     this.index.remove(watcher);
     this.options.onStalled(watcher);
   }

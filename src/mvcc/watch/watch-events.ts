@@ -12,6 +12,10 @@ import type { Revision } from '../../base/units.js';
 import { sizeBlock, sizeVarint, writeVarint } from '../../wire/varint.js';
 import { concatBytes } from '../../base/bytes.js';
 import { CHANGES_ON_HEAP_MAX } from '../../base/limits.js';
+import type { Tail } from '../tail.js';
+
+/** From here on records lie in pages of their own, of which the cache keeps few. */
+export const LARGE_RECORD_BYTES = 1024;
 
 const TAG_EVENTS = 0x5a;
 const TAG_TYPE = 0x08;
@@ -24,6 +28,15 @@ const JOINED_EVENTS = 64;
 /** Well below the size of a fragment, which cannot end within joined events. */
 const JOINED_BYTES_MAX = 65_536;
 
+/** The last events of a batch, which are still in the store. They belong to one revision. */
+export interface EventsRest {
+  readonly revision: Revision;
+  readonly sizeBytes: number;
+  add(sub: number, eventBytes: number): void;
+  /** Valid during the delivery of the batch, and while a tail of it is open. Each chunk is one event. */
+  open(): Tail;
+}
+
 /** Events of one or more whole revisions, in order. */
 export interface EventBatch {
   /** For header.revision: of live events their own, of history the newest when it is delivered. */
@@ -32,12 +45,14 @@ export interface EventBatch {
   readonly events: Uint8Array[];
   /** The revision of each. */
   readonly revisions: Revision[];
+  /** Both include `rest`. */
   sizeBytes: number;
   count: number;
+  rest: EventsRest | undefined;
 }
 
 export function newBatch(headerRevision: Revision): EventBatch {
-  return { headerRevision, events: [], revisions: [], sizeBytes: 0, count: 0 };
+  return { headerRevision, events: [], revisions: [], sizeBytes: 0, count: 0, rest: undefined };
 }
 
 export function addEvent(batch: EventBatch, event: Uint8Array, revision: Revision): void {
@@ -64,8 +79,12 @@ export function batchFrom(batch: EventBatch, revision: Revision): EventBatch {
   for (let i = 0; i < batch.events.length; i++) {
     if (batch.revisions[i] >= revision) addEvent(part, batch.events[i], batch.revisions[i]);
   }
-  // Joined events belong to the last revision, since a batch that large is full.
-  if (part.count > 0) part.count += batch.count - batch.events.length;
+  if (batch.rest !== undefined && batch.rest.revision >= revision) {
+    part.rest = batch.rest;
+    part.sizeBytes += batch.rest.sizeBytes;
+  }
+  // Joined and unread events belong to the last revision, since a batch that large is full.
+  if (part.sizeBytes > 0) part.count += batch.count - batch.events.length;
   return part;
 }
 

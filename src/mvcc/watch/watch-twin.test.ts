@@ -66,6 +66,7 @@ const TINY: WatchBounds = {
   joinRevisions: 20,
   walksMax: 2,
   batchBytes: 150,
+  headBytes: 1e6,
   batchRevisions: 6,
   fetchRevisions: 5,
 };

@@ -15,6 +15,7 @@ const SMALL: WatchBounds = {
   joinRevisions: 4,
   walksMax: 2,
   batchBytes: 100,
+  headBytes: 1e6,
   batchRevisions: 5,
   fetchRevisions: 3,
 };

@@ -23,6 +23,7 @@ import {
   WATCH_DEFER_MS,
   WATCH_DELIVERIES_PER_TURN,
   WATCH_FETCH_REVISIONS,
+  WATCH_HEAD_BYTES,
   WATCH_JOIN_REVISIONS,
   WATCH_WALKS_MAX,
 } from '../../base/limits.js';
@@ -30,9 +31,15 @@ import type { KeySpace } from '../../base/key-space.js';
 import type { Revision } from '../../base/units.js';
 import type { Job, Jobs, SliceResult, Timers } from '../../host/host.js';
 import type { Change, Publication } from '../answers.js';
-import { CatchUp, ChangeSizes, LARGE_RECORD_BYTES, type WalkBounds } from './catch-up.js';
+import { CatchUp, ChangeSizes, type WalkBounds } from './catch-up.js';
 import type { Store } from '../store.js';
-import { addEvent, type EventBatch, encodeEvent, newBatch } from './watch-events.js';
+import {
+  addEvent,
+  type EventBatch,
+  encodeEvent,
+  LARGE_RECORD_BYTES,
+  newBatch,
+} from './watch-events.js';
 import { type Interest, Watcher, WatcherIndex, type WatcherOptions } from './watchers.js';
 import { Slice } from '../work.js';
 
@@ -59,6 +66,7 @@ const BOUNDS: WatchBounds = {
   joinRevisions: WATCH_JOIN_REVISIONS,
   walksMax: WATCH_WALKS_MAX,
   batchBytes: WATCH_BATCH_BYTES,
+  headBytes: WATCH_HEAD_BYTES,
   batchRevisions: WATCH_BATCH_REVISIONS,
   fetchRevisions: WATCH_FETCH_REVISIONS,
 };
@@ -243,7 +251,11 @@ export class WatchFeed {
 
   private publishSeveral(revision: Revision, changes: readonly Change[]): void {
     const gathered: Interest[] = [];
+    let encodedBytes = 0;
+    let isTooMuch = false;
     for (const change of changes) {
+      isTooMuch = encodedBytes > this.bounds.headBytes;
+      if (isTooMuch) break;
       let plain: Uint8Array | undefined;
       let whole: Uint8Array | undefined;
       let translated: Uint8Array[] | undefined;
@@ -268,8 +280,8 @@ export class WatchFeed {
         }
         addEvent(interest.batch, event, revision);
       }
+      encodedBytes += (whole ?? translated?.at(-1) ?? plain)?.length ?? 0;
     }
-    let isTooMuch = false;
     for (const interest of gathered) {
       const { batch } = interest;
       interest.batch = undefined;

@@ -157,6 +157,10 @@ export class Interest implements WatchedRange {
     return (this.variant & (isDelete ? WatchVariant.noDelete : WatchVariant.noPut)) === 0;
   }
 
+  includes(key: string): boolean {
+    return this.end === SINGLE ? key === this.key : key >= this.key && key < this.end;
+  }
+
   get space(): KeySpace | undefined {
     return (this.variant & WatchVariant.translated) === 0 ? undefined : this.first?.sink.space;
   }

@@ -12,7 +12,7 @@
 import { Code, etcdError } from '../../base/errors.js';
 import type { Arena } from '../../base/arena.js';
 import { concatBytes } from '../../base/bytes.js';
-import { ANSWER_SMALL_BYTES } from '../../base/limits.js';
+import { ANSWER_SMALL_BYTES, SEND_BYTES_MAX } from '../../base/limits.js';
 import { ErrorCode } from '../../wire/http2/frames.js';
 import {
   type GrpcStatus,
@@ -51,7 +51,6 @@ import { TailSender } from './tail-sender.js';
 /** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
 const GZIP_MESSAGE_BYTES_MAX = 2 * 1_048_576;
 
-const SEND_BYTES_MAX = 2_147_483_647;
 const OK_TRAILERS = statusTrailers({ code: Code.ok, message: '' }, true);
 const PLAIN_HEADERS = responseHeaders('', '', true);
 const GZIP_HEADERS = responseHeaders('', 'gzip', true);
@@ -81,6 +80,8 @@ export class Http2ServerCall
   private readonly head: RequestHead;
   private readonly method: GrpcMethod;
   private headersSent = false;
+  /** Of the stream's message that is being sent. */
+  private tail: ResponseTail | undefined = undefined;
   private reader: MessageReader | undefined = undefined;
   /** Only calls with a request stream have one. */
   private readonly inbound: InboundMessages | undefined;
@@ -171,13 +172,17 @@ export class Http2ServerCall
     return true;
   }
 
+  get sendsTail(): boolean {
+    return true;
+  }
+
   respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
     if (this.over || !this.writeChunks(chunks, tail?.sizeBytes)) {
       tail?.cancel();
       return;
     }
     if (tail === undefined) this.stream.end(OK_TRAILERS);
-    else new TailSender(this.stream, tail, OK_TRAILERS).start();
+    else endWithTail(this.stream, tail);
     this.end(Code.ok, '');
   }
 
@@ -192,10 +197,24 @@ export class Http2ServerCall
     return this.mayGoOn();
   }
 
-  sendChunks(chunks: readonly Uint8Array[]): boolean {
-    if (this.over || !this.writeChunks(chunks)) return true;
+  sendChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): boolean {
+    if (this.over || !this.writeChunks(chunks, tail?.sizeBytes)) {
+      tail?.cancel();
+      return true;
+    }
     this.release();
-    return this.mayGoOn();
+    if (tail === undefined) return this.mayGoOn();
+    this.sendTail(tail);
+    return false;
+  }
+
+  private sendTail(tail: ResponseTail): void {
+    this.tail = tail;
+    new TailSender(this.stream, tail, () => {
+      this.tail = undefined;
+      // The last page is still queued, so a drain follows.
+      this.stream.wantsDrain = true;
+    }).start();
   }
 
   pause(): void {
@@ -267,6 +286,10 @@ export class Http2ServerCall
   }
 
   protected writeStatus(status: GrpcStatus): void {
+    if (this.tail !== undefined) {
+      this.stream.reset(ErrorCode.internalError);
+      return;
+    }
     if (this.headersSent) {
       this.stream.end(status.code === Code.ok ? OK_TRAILERS : statusTrailers(status, false));
       return;
@@ -277,6 +300,7 @@ export class Http2ServerCall
 
   protected onEnded(): void {
     if (this.method.kind === 'unary') this.session.callsOpen--;
+    this.tail?.cancel();
     this.inbound?.close();
     this.reader?.stop();
   }
@@ -382,7 +406,8 @@ export class Http2ServerCall
   onHeaders(_headers: HeaderList): void {}
 
   onDrained(): void {
-    if (!this.over) this.drainListener?.();
+    if (this.tail !== undefined) this.tail.resume();
+    else if (!this.over) this.drainListener?.();
   }
 
   onReset(_code: number): void {
@@ -392,4 +417,10 @@ export class Http2ServerCall
   private unknownEncoding(): string {
     return `grpc: Decompressor is not installed for grpc-encoding ${quoteGo(this.head.encoding)}`;
   }
+}
+
+function endWithTail(stream: Http2Stream, tail: ResponseTail): void {
+  const sender = new TailSender(stream, tail, () => stream.end(OK_TRAILERS));
+  stream.events = sender;
+  sender.start();
 }

@@ -5,7 +5,7 @@
 // What the handler says is kept and told at the end of the turn, never from within a call of the
 // caller; messages pass by reference, so neither side may change them afterwards.
 
-import { concatBytes } from '../../base/bytes.js';
+import { concatBytes, sizeOf } from '../../base/bytes.js';
 import { type CostAccount, charge, REQUEST_UNITS } from '../../base/cost.js';
 import { Code, type EtcdError } from '../../base/errors.js';
 import { STREAM_OUTPUT_HIGH_BYTES, STREAM_OUTPUT_LOW_BYTES } from '../../base/limits.js';
@@ -34,6 +34,8 @@ export interface LocalCallOptions {
   readonly gate?: AnswerGate;
   /** A very large Range response ends after its first records. Its `count` reveals that. */
   readonly dropsTail?: boolean;
+  /** `onChunks` takes tails, and pauses the call until it has read each. */
+  readonly readsTail?: boolean;
   /** A gate that the caller charges by itself. It moves to the tenant's budget, as `gate` does. */
   readonly callerGate?: AnswerGate;
   /** See `ServerCall.isContinuation`. */
@@ -49,7 +51,7 @@ export interface LocalCallOptions {
 export interface LocalCallEvents {
   onMessage(message: Uint8Array): void;
   /** Instead of `onMessage`, for who takes a message in the pieces that it was made in. */
-  onChunks?(chunks: readonly Uint8Array[]): void;
+  onChunks?(chunks: readonly Uint8Array[], tail?: ResponseTail): void;
   /** The handler has taken all messages, after `send` said false. */
   onTaken?(): void;
   /** The last event, exactly once, unless the call was cancelled. */
@@ -110,6 +112,7 @@ class CallerEnd implements LocalCall {
   cancel(): void {
     if (this.isCancelled) return;
     this.isCancelled = true;
+    this.call.tail?.cancel();
     this.call.cancel();
   }
 
@@ -142,6 +145,8 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
 
   // From the handler to the caller.
   private answers: (readonly Uint8Array[])[] = [];
+  /** Continues the last of `answers`. */
+  tail: ResponseTail | undefined = undefined;
   private queuedBytes = 0;
   private wantsDrain = false;
   private status: GrpcStatus | undefined = undefined;
@@ -240,7 +245,9 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
       const chunks = this.answers.shift();
       if (chunks === undefined) return;
       this.queuedBytes -= sizeOf(chunks);
-      if (caller.events.onChunks !== undefined) caller.events.onChunks(chunks);
+      const tail = this.answers.length === 0 ? this.tail : undefined;
+      if (tail !== undefined) this.tail = undefined;
+      if (caller.events.onChunks !== undefined) caller.events.onChunks(chunks, tail);
       else caller.events.onMessage(joined(chunks));
     }
     if (caller.isPaused || caller.isCancelled) return;
@@ -296,10 +303,13 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
     return this.options.dropsTail === true;
   }
 
+  get sendsTail(): boolean {
+    return this.options.readsTail === true;
+  }
+
   respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
-    tail?.cancel();
-    if (this.over) return;
-    this.sendChunks(chunks);
+    if (this.options.dropsTail) tail?.cancel();
+    this.sendChunks(chunks, this.options.dropsTail ? undefined : tail);
     this.finish(Code.ok, '');
   }
 
@@ -312,16 +322,21 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
     return this.sendChunks([message]);
   }
 
-  sendChunks(chunks: readonly Uint8Array[]): boolean {
-    if (this.over) return true;
-    const sizeBytes = sizeOf(chunks);
+  sendChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): boolean {
+    if (this.over) {
+      tail?.cancel();
+      return true;
+    }
+    const headBytes = sizeOf(chunks);
+    const sizeBytes = headBytes + (tail?.sizeBytes ?? 0);
     this.answers.push(chunks);
-    this.queuedBytes += sizeBytes;
+    this.tail = tail;
+    this.queuedBytes += headBytes;
     this.gate?.count(sizeBytes);
     this.release();
     this.noteSent(sizeBytes, chunks);
     this.arrangeDelivery();
-    if (this.queuedBytes < STREAM_OUTPUT_HIGH_BYTES) return true;
+    if (tail === undefined && this.queuedBytes < STREAM_OUTPUT_HIGH_BYTES) return true;
     this.wantsDrain = true;
     return false;
   }
@@ -351,12 +366,6 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
     charge(this.options.account, REQUEST_UNITS + this.workUnits);
     this.held = [];
   }
-}
-
-function sizeOf(chunks: readonly Uint8Array[]): number {
-  let sizeBytes = 0;
-  for (const chunk of chunks) sizeBytes += chunk.length;
-  return sizeBytes;
 }
 
 function joined(chunks: readonly Uint8Array[]): Uint8Array {

@@ -81,3 +81,29 @@ test('the tail of a call that is already over is cancelled', () => {
   world.settle();
   assert.equal(cancellations, 1);
 });
+
+test('a stream is reset if its tail is aborted, or if it ends within the message', () => {
+  for (const isAborted of [true, false]) {
+    const world = new RpcWorld();
+    const events = [];
+    let end = () => {};
+    world.methods.stream(PATH, (call) => {
+      call.onCancel(() => events.push('call canceled'));
+      call.sendChunks([fromLatin1('head')], {
+        sizeBytes: 1,
+        attach: (_write, abort) => {
+          end = isAborted ? abort : () => call.abort({ code: 14, message: 'stopping' });
+        },
+        resume: () => {},
+        cancel: () => events.push('tail canceled'),
+      });
+    });
+    const raw = world.raw().open().call(1, PATH, '');
+    world.settle();
+    end();
+    world.settle();
+    assert.deepEqual(events.sort(), ['call canceled', 'tail canceled']);
+    assert.equal(raw.field(1, 'grpc-status'), undefined);
+    assert.equal(raw.resetCode(1), ErrorCode.internalError);
+  }
+});

@@ -1,35 +1,43 @@
-// Sends the tail of a unary response. The call is already over, so this takes its stream's events.
+// Sends the tail of a message. A unary call is already over by then, so this can take its stream's events.
 //
 // Bytes that are not produced yet count as unsent. The producer may deliver all of them at any time,
 // so the limits on unread responses apply as if the whole response were buffered.
 
-import type { OutgoingHeaders } from '../../wire/headers.js';
+import { ErrorCode } from '../../wire/http2/frames.js';
 import type { Http2Stream, StreamEvents } from '../../wire/http2/streams.js';
 import type { ResponseTail } from '../server-call.js';
 
 export class TailSender implements StreamEvents {
   private readonly stream: Http2Stream;
   private readonly tail: ResponseTail;
-  private readonly trailers: OutgoingHeaders;
+  private readonly done: () => void;
 
-  constructor(stream: Http2Stream, tail: ResponseTail, trailers: OutgoingHeaders) {
+  constructor(stream: Http2Stream, tail: ResponseTail, done: () => void) {
     this.stream = stream;
     this.tail = tail;
-    this.trailers = trailers;
+    this.done = done;
   }
 
   start(): void {
     const { stream, tail } = this;
-    stream.events = this;
-    tail.attach((chunks) => this.write(chunks));
-    if (!stream.mustEnd && !stream.isFull()) tail.resume();
+    tail.attach(
+      (chunks) => this.write(chunks),
+      () => this.abort(),
+    );
+    if (!stream.isFull()) tail.resume();
+  }
+
+  /** No status can follow a part of a message. After this code, clients resume a watch but repeat no write. */
+  private abort(): void {
+    this.stream.reset(ErrorCode.internalError);
+    this.stream.events.onReset(ErrorCode.internalError);
   }
 
   private write(chunks: readonly Uint8Array[]): boolean {
     const { stream } = this;
     this.tail.reclaim(stream.queuedBytes);
     for (const chunk of chunks) stream.sendExpected(chunk);
-    if (stream.expectedBytes === 0) stream.end(this.trailers);
+    if (stream.expectedBytes === 0) this.done();
     return !stream.isFull();
   }
 

@@ -97,10 +97,11 @@ function parseTimeToLive(body: Uint8Array): LeaseView | undefined {
     else others.push(body.subarray(start, reader.at));
   }
   const { grantedTtl, ttl } = decodeLeaseTimeToLiveResponse(concatBytes(others));
-  return { ttlSeconds: grantedTtl, keysCount, keys: () => keysIn(fields), secondsLeft: () => ttl };
+  const keys = { [Symbol.iterator]: () => keysIn(fields) };
+  return { ttlSeconds: grantedTtl, keysCount, keys: () => keys, secondsLeft: () => ttl };
 }
 
-function keysIn(fields: Uint8Array): Iterable<string> {
+function keysIn(fields: Uint8Array): Iterator<string> {
   const reader = new Reader(fields);
   const next = (): IteratorResult<string> => {
     while (reader.at < reader.end) {
@@ -110,5 +111,5 @@ function keysIn(fields: Uint8Array): Iterable<string> {
     }
     return { done: true, value: undefined };
   };
-  return { [Symbol.iterator]: () => ({ next }) };
+  return { next };
 }

@@ -63,7 +63,7 @@ export function applyDeleteRange(
     return;
   }
   const deletion = options.skipRanges ? { ...request, prevKv: false } : request;
-  state.store.deleteRange(deletion, done, options.response?.space);
+  state.store.deleteRange(deletion, done, options.response);
 }
 
 export function applyTxn(

@@ -2,7 +2,7 @@
 // database, so they are never joined as a whole: where a field goes on in the next chunk, the rest
 // of this one is copied together with that.
 
-import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
+import { concatBytes, EMPTY_BYTES, sizeOf } from '../../base/bytes.js';
 import { Reader } from '../protobuf.js';
 
 /** Longest varint. */
@@ -10,6 +10,8 @@ const VARINT_BYTES_MAX = 10;
 
 export class ChunkReader {
   readonly sizeBytes: number;
+  /** Less than `sizeBytes` until all of the tail is appended. */
+  receivedBytes: number;
   /** Those before `next` are dropped, because the response budget no longer counts them. */
   private readonly chunks: Uint8Array[];
   private next = 0;
@@ -17,9 +19,17 @@ export class ChunkReader {
   /** Bytes in front of the reader's. */
   private passedBytes = 0;
 
-  constructor(chunks: readonly Uint8Array[]) {
+  constructor(chunks: readonly Uint8Array[], tailBytes = 0) {
     this.chunks = chunks.slice();
-    this.sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+    this.receivedBytes = sizeOf(chunks);
+    this.sizeBytes = this.receivedBytes + tailBytes;
+  }
+
+  append(chunks: readonly Uint8Array[]): void {
+    this.chunks.splice(0, this.next);
+    this.next = 0;
+    for (const chunk of chunks) this.chunks.push(chunk);
+    this.receivedBytes += sizeOf(chunks);
   }
 
   get position(): number {

@@ -45,8 +45,9 @@ export class JsonWriter {
     description: MessageDescription,
     chunks: readonly Uint8Array[],
     quote: (text: string) => string = quotedJson,
+    tailBytes = 0,
   ) {
-    this.reader = new ChunkReader(chunks);
+    this.reader = new ChunkReader(chunks, tailBytes);
     this.quote = quote;
     this.open(description, this.reader.sizeBytes);
   }
@@ -56,16 +57,30 @@ export class JsonWriter {
     return this.reader.sizeBytes - this.reader.position + this.value.length;
   }
 
+  /** Those of them that have been received. */
+  get bufferedBytes(): number {
+    return this.reader.receivedBytes - this.reader.position + this.value.length;
+  }
+
+  /** Adds a part of the tail, which must end between two fields. */
+  append(chunks: readonly Uint8Array[]): void {
+    this.reader.append(chunks);
+  }
+
+  needsInput(): boolean {
+    return this.reader.receivedBytes < this.reader.sizeBytes && this.bufferedBytes === 0;
+  }
+
   isDone(): boolean {
     return this.frames.length === 0;
   }
 
-  /** The next piece of the text: of usual size, or the last one. */
+  /** The next piece of the text: of usual size, unless the input ends. */
   next(): string {
     const { frames, reader } = this;
     while (this.text.length < JSON_PIECE_CHARACTERS) {
       const frame = frames[frames.length - 1];
-      if (frame === undefined) break;
+      if (frame === undefined || this.needsInput()) break;
       if (this.value.length > 0) this.continueValue();
       else if (reader.position < frame.end) this.field(frame);
       else {

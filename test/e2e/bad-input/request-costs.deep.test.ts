@@ -224,7 +224,7 @@ test('a transaction that reads one value thousands of times gets a clear error',
           pb.encodeTxnRequest(nested),
           isGzip,
         );
-        assert.equal(result.code, Code.resourceExhausted);
+        assert.equal(result.code, Code.failedPrecondition);
         assert.match(result.message, applied);
       }
       assert.equal((await client.kv.get('after'))?.version, 2);
@@ -241,7 +241,7 @@ test('a transaction that reads one value thousands of times gets a clear error',
       headers: { authorization: await tokenOf('a') },
       body: JSON.stringify({ success: times(64, () => inner) }),
     });
-    assert.equal(response.status, 429);
+    assert.equal(response.status, 400);
     assert.match((await response.json()).message, applied);
   });
   assert.ok(mib < 800, `grew by ${mib} MiB`);

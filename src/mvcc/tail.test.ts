@@ -3,10 +3,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { boltBackends } from '../../test/doubles/bolt-backends.js';
+import { del, nested, put, range, txn } from '../../test/doubles/mvcc-requests.js';
 import { MvccWorld } from '../../test/doubles/mvcc-world.js';
-import { concatBytes } from '../base/bytes.js';
+import { concatBytes, sizeOf } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
 import { newRangeRequest } from '../wire/gen/etcdserverpb.js';
+import { encodeTxnResponse, encodeWithTail } from './response.js';
 
 const KEYS = 1500;
 const HEAD_BYTES = 200_000;
@@ -152,4 +154,61 @@ test("a tenant's list needs only a few buffers", () => {
   tail.resume();
   world.time.settle();
   assert.ok(buffers.size > 0 && buffers.size <= 10, `${buffers.size} buffers`);
+});
+
+test('a tail that does not fit in memory delays a compaction only while its client keeps pace', () => {
+  for (const pagesPerSweep of [0, 1, 30]) {
+    const world = filledWorld();
+    const request = newRangeRequest({ key: 'k', rangeEnd: 'l' });
+    const options = { mayBuffer: () => false, space: { prefix: '', lease: (id) => id } };
+    const { tail } = world.wait((done) => world.store.range(request, done, 1, options));
+    const chunks = [];
+    const events = [];
+    tail.attach(
+      (page) => chunks.push(...page) < 0,
+      () => events.push('aborted'),
+    );
+    world.time.advance(60_000);
+    world.delete('k', 'l');
+    world.store.compact(world.store.currentRevision, () => events.push('compacted'));
+    world.time.advance(9000);
+    assert.deepEqual([chunks, events], [[], []]);
+    for (let sweep = 0; sweep < 10; sweep++) {
+      for (let page = 0; page < pagesPerSweep; page++) {
+        tail.resume();
+        world.time.advance(1);
+      }
+      world.time.advance(9900);
+    }
+    assert.deepEqual(events, pagesPerSweep === 30 ? ['compacted'] : ['aborted', 'compacted']);
+    assert.equal(sizeOf(chunks) === tail.sizeBytes, pagesPerSweep === 30);
+  }
+});
+
+test("a transaction's deletes have the same bytes with tails, also if a compaction follows at once", () => {
+  const prevKv = true;
+  const request = txn([
+    put('k999', 'overwritten, and then deleted'),
+    put('k9999', 'created, and then deleted'),
+    del('k', 'k2', { prevKv }),
+    range('k2', 'k21'),
+    nested(txn([del('k2', '', { prevKv }), del('none', '', { prevKv }), put('k1', 'again')])),
+    del('k3', '\0', { prevKv }),
+    put('a', 'last'),
+  ]);
+  const header = Uint8Array.of(8, 1);
+  const whole = concatBytes(encodeTxnResponse(filledWorld().txn(request), header));
+  const world = filledWorld();
+  const chunks = [];
+  world.wait((done) =>
+    world.store.txn(request, { response: { headBytes: 1000 } }, (result) => {
+      world.store.compact(result.revision, () => done(true));
+      const { head, parts } = encodeWithTail(result, header);
+      assert.ok(sizeOf(head) < 40_000);
+      chunks.push(...head);
+      const tail = result.tailOwner.openTail(parts, result.revision - 1);
+      tail.attach((page) => chunks.push(...page) < 0, assert.fail);
+    }),
+  );
+  assert.ok(Buffer.concat(chunks).equals(whole));
 });

@@ -1,0 +1,162 @@
+// The events of a very large revision that a walk has only measured. Each watcher reads them from the
+// store as its client consumes them. Watchers at about the same position share their pages, so many
+// watchers hold no more than one copy.
+
+import type { Arena } from '../../base/arena.js';
+import { latin1 } from '../../base/bytes.js';
+import type { KeySpace } from '../../base/key-space.js';
+import type { Revision } from '../../base/units.js';
+import { KeyValueFields } from '../key-value.js';
+import type { Store } from '../store.js';
+import type { Pages, Tail } from '../tail.js';
+import { type Progress, type Slice, VISITS_PER_VALUE } from '../work.js';
+import { type EventsRest, encodeEvent, LARGE_RECORD_BYTES } from './watch-events.js';
+import type { Interest } from './watchers.js';
+
+const PAGE_BYTES = 262_144;
+/** A watcher's latest pages stay shared, because they can still be part of its unsent fragments. */
+const HELD_BYTES = 4 * 1_048_576;
+
+export interface UnreadOptions {
+  readonly store: Store;
+  readonly arena: Arena;
+  readonly interest: Interest;
+  readonly revision: Revision;
+  readonly firstSub: number;
+  readonly hasPrevious: boolean;
+}
+
+interface Page {
+  readonly firstSub: number;
+  readonly events: Uint8Array[];
+  nextSub: number;
+  sizeBytes: number;
+  readersCount: number;
+}
+
+export class UnreadEvents implements EventsRest {
+  readonly revision: Revision;
+  readonly space: KeySpace | undefined;
+  sizeBytes = 0;
+  /** After the last event. */
+  endSub = 0;
+  private readonly options: UnreadOptions;
+  private readonly fields = new KeyValueFields();
+  private readonly pages = new Map<number, Page>();
+
+  constructor(options: UnreadOptions) {
+    this.options = options;
+    this.revision = options.revision;
+    this.space = options.interest.space;
+  }
+
+  add(sub: number, eventBytes: number): void {
+    this.endSub = sub + 1;
+    this.sizeBytes += eventBytes;
+  }
+
+  open(): Tail {
+    const { store, revision, firstSub, hasPrevious } = this.options;
+    const parts = [{ pages: new EventPages(this, firstSub) }];
+    // No budget covers the watchers of all connections.
+    return store.openTail(parts, hasPrevious ? revision - 1 : revision, { mayBuffer: () => false });
+  }
+
+  hold(firstSub: number): Page {
+    const fresh = { firstSub, events: [], nextSub: firstSub, sizeBytes: 0, readersCount: 0 };
+    const page = this.pages.get(firstSub) ?? fresh;
+    this.pages.set(firstSub, page);
+    page.readersCount++;
+    return page;
+  }
+
+  release(page: Page): void {
+    if (--page.readersCount === 0) this.pages.delete(page.firstSub);
+  }
+
+  /** Any of a page's readers may continue it. */
+  fill(page: Page, slice: Slice): Progress {
+    if (this.isComplete(page)) return 'done';
+    let isPaused = false;
+    const from = { main: this.revision, sub: page.nextSub };
+    this.options.store.scanChanges(from, (main, sub, isDelete, record) => {
+      if (main !== this.revision) return false;
+      const event = this.encode(isDelete, record);
+      if (event !== undefined) {
+        page.events.push(event);
+        page.sizeBytes += event.length;
+      }
+      page.nextSub = sub + 1;
+      isPaused = slice.isOverWith(VISITS_PER_VALUE, event?.length ?? 0) || this.isComplete(page);
+      return !isPaused;
+    });
+    if (!isPaused) page.nextSub = this.endSub;
+    return this.isComplete(page) ? 'done' : 'again';
+  }
+
+  private isComplete(page: Page): boolean {
+    return page.sizeBytes >= PAGE_BYTES || page.nextSub >= this.endSub;
+  }
+
+  private encode(isDelete: boolean, record: Uint8Array): Uint8Array | undefined {
+    const { store, arena, interest, revision, hasPrevious } = this.options;
+    const fields = this.fields;
+    fields.parse(record);
+    const key = latin1(record, fields.keyAt, fields.keyAt + fields.keyLength);
+    if (!interest.wants(isDelete) || !interest.includes(key)) return undefined;
+    const isCreate = !isDelete && fields.version === 1;
+    const isLarge = record.length >= LARGE_RECORD_BYTES;
+    const previous =
+      hasPrevious && !isCreate ? store.replacedRecord(key, revision, isLarge) : undefined;
+    return encodeEvent({ revision, isDelete, record }, previous, arena, this.space);
+  }
+}
+
+/** One watcher's position. Each chunk of a page is one event. */
+class EventPages implements Pages {
+  readonly tailBytes: number;
+  readonly isBrief: boolean;
+  private readonly source: UnreadEvents;
+  private current: Page;
+  private isTaken = false;
+  private readonly earlier: Page[] = [];
+  private earlierBytes = 0;
+
+  constructor(source: UnreadEvents, firstSub: number) {
+    this.source = source;
+    this.tailBytes = source.sizeBytes;
+    this.isBrief = source.space !== undefined;
+    this.current = source.hold(firstSub);
+  }
+
+  get hasMore(): boolean {
+    return this.current.nextSub < this.source.endSub;
+  }
+
+  beginPage(): void {
+    if (!this.isTaken) return;
+    this.isTaken = false;
+    this.earlier.push(this.current);
+    this.earlierBytes += this.current.sizeBytes;
+    this.current = this.source.hold(this.current.nextSub);
+    while (this.earlierBytes > HELD_BYTES) {
+      const [oldest] = this.earlier.splice(0, 1);
+      this.earlierBytes -= oldest.sizeBytes;
+      this.source.release(oldest);
+    }
+  }
+
+  run(slice: Slice): Progress {
+    return this.source.fill(this.current, slice);
+  }
+
+  /** `run` never asks for it. */
+  fetch(done: () => void): void {
+    done();
+  }
+
+  page(): readonly Uint8Array[] {
+    this.isTaken = true;
+    return this.current.events;
+  }
+}
