@@ -188,7 +188,15 @@ async function benchSockets(calls: number): Promise<void> {
   const timers = createNodeTimers(border);
   const network = createNodeNetwork(border);
   const grpc = serverOn(timers);
-  const options = { network, timers, grpc, http: undefined, plain: true, connectionsMax: 1000 };
+  const options = {
+    network,
+    clock: nodeClock,
+    timers,
+    grpc,
+    http: undefined,
+    plain: true,
+    connectionsMax: 1000,
+  };
   const port = await new Promise<Port>((resolve, reject) => {
     listenPort(options, ADDRESS, (error, made) =>
       made === undefined ? reject(error) : resolve(made),

@@ -412,7 +412,7 @@ export class Listener {
   }
 
   private openPort(place: Place, done: (error: NetworkError | undefined) => void): void {
-    const { network, timers } = this.options.host;
+    const { network, clock, timers } = this.options.host;
     const { grpc, http, connectionsMax, isAffordable, held = false } = place;
     const { traffic = 'plain' } = place.address;
     const tls = traffic === 'plain' ? undefined : this.tlsOf(place);
@@ -421,6 +421,7 @@ export class Listener {
     const options = {
       onDisconnect,
       network,
+      clock,
       timers,
       grpc,
       http,

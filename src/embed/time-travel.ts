@@ -4,6 +4,7 @@ import { callWith } from '../client/calls/call-port.js';
 import { RENEWALS, type Renewal, shared } from '../client/streams/renewal.js';
 import type { Server } from '../server/server.js';
 import { leaseMethods } from '../wire/gen/methods.js';
+import { runningClock } from '../host/running-clock.js';
 
 /** The longest wait for a client that an injected fault has cut off. */
 const LOOKUP_PAUSES_MAX = 50;
@@ -31,9 +32,8 @@ export async function ageLeases(ms: number, { leader, pause }: TimeTravelPorts):
     if (server === undefined || !server.state.lessor.isPrimary) continue;
     const { lessor } = server.state;
     const { term } = server;
-    lessor.continuePromotion(() => false);
-    lessor.postpone(-1000 * ms);
-    const nowUs = server.host.clock.monotonicUs();
+    const nowUs = runningClock(server.host).monotonicUs();
+    lessor.age({ nowUs, byUs: 1000 * ms });
     const { ids, expiriesUs } = lessor.all();
     let expired = ids.filter((_, at) => expiriesUs[at] <= nowUs);
     const hasExpired = expired.length > 0;

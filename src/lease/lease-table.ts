@@ -20,8 +20,6 @@ export interface AttachedKeys {
 }
 
 export class LeaseTable {
-  /** Added to every stored expiry: the time in which the primary did not run. */
-  stalledUs = 0;
   readonly ids: IdTable;
   readonly keys: AttachedKeys;
   readonly ttlSeconds = new Column(Float64Array);
@@ -91,8 +89,6 @@ export class Lease {
 
   /** Truncated to whole seconds; negative while the revocation is in flight. */
   secondsLeft(nowUs: number): number {
-    return Math.trunc(
-      (this.table.expiryUs.get(this.row) + this.table.stalledUs - nowUs) / SECOND_US,
-    );
+    return Math.trunc((this.table.expiryUs.get(this.row) - nowUs) / SECOND_US);
   }
 }

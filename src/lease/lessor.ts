@@ -170,7 +170,6 @@ export class Lessor {
    */
   promote(nowUs: number, graceUs: number): void {
     this.demote();
-    this.table.stalledUs = 0;
     const isCrowded = this.table.ids.size >= LEASE_SPREAD_MIN;
     this.primary = {
       sinceUs: nowUs,
@@ -200,9 +199,12 @@ export class Lessor {
     this.checkpoints = new DueHeap();
   }
 
-  /** The member has not run for this long, so no holder could renew: every lease ends later. */
-  postpone(stalledUs: number): void {
-    this.table.stalledUs += stalledUs;
+  /** For tests of applications: every lease that is still alive ends `byUs` sooner. */
+  age({ nowUs, byUs }: Record<'nowUs' | 'byUs', number>): void {
+    const { ids } = this.table;
+    for (let row = 1; row < ids.end; row++)
+      if (ids.idAt(row) !== NO_LEASE && this.expiryAt(row) > nowUs)
+        this.expireAt(row, this.expiryAt(row) - byUs);
   }
 
   /** When the lease ends, as this primary decides. */
@@ -214,7 +216,7 @@ export class Lessor {
     if (row === 0 || this.primary === undefined) return Number.POSITIVE_INFINITY;
     // Asked for before its turn in the promotion.
     this.begin(row);
-    return this.table.expiryUs.get(row) + this.table.stalledUs;
+    return this.table.expiryUs.get(row);
   }
 
   /** Its whole time from now on. */
@@ -234,10 +236,10 @@ export class Lessor {
   takeExpired(nowUs: number, options: { readonly max: number; readonly retryUs: number }): Lease[] {
     const expired: Lease[] = [];
     while (expired.length < options.max) {
-      const row = this.expiries.firstDue(nowUs - this.table.stalledUs);
+      const row = this.expiries.firstDue(nowUs);
       if (row === 0) break;
       expired.push(new Lease(this.table, row));
-      this.expiries.set(row, nowUs - this.table.stalledUs + options.retryUs);
+      this.expiries.set(row, nowUs + options.retryUs);
     }
     return expired;
   }
@@ -268,7 +270,7 @@ export class Lessor {
     if (primary === undefined || this.expiries.has(row)) return;
     const expiryUs = primary.sinceUs + primary.graceUs + this.table.lifetimeUs(row);
     const placedUs = primary.spread?.place(expiryUs) ?? expiryUs;
-    this.live(row, placedUs + this.table.stalledUs, primary.sinceUs);
+    this.live(row, placedUs, primary.sinceUs);
   }
 
   private live(row: number, expiryUs: number, nowUs: number): void {
@@ -283,8 +285,8 @@ export class Lessor {
   }
 
   private expireAt(row: number, expiryUs: number): void {
-    this.table.expiryUs.set(row, expiryUs - this.table.stalledUs);
-    this.expiries.set(row, expiryUs - this.table.stalledUs);
+    this.table.expiryUs.set(row, expiryUs);
+    this.expiries.set(row, expiryUs);
   }
 }
 

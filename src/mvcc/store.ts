@@ -476,10 +476,11 @@ export class Store {
 
   /** See `TailOwner`. */
   openTail(parts: readonly TailPart[], revision: Revision, options: TailOptions = {}): Tail {
-    const { timers, log } = this.options;
+    const { clock, timers, log } = this.options;
     const { account, mayBuffer = () => true } = options;
     const pin = this.pins.hold(revision);
     const tail = new Tail(parts, {
+      clock,
       timers,
       mayBuffer,
       read: (page, done) => this.read(page, revision, done, account),

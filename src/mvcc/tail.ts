@@ -9,8 +9,8 @@ import { sizeOf } from '../base/bytes.js';
 import type { CostAccount } from '../base/cost.js';
 import { UNREAD_SWEEP_MS } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
-import type { TimerHandle, Timers } from '../host/host.js';
-import { afterSilence } from '../host/silence-timer.js';
+import type { TimerHandle } from '../host/host.js';
+import { runningClock, type TimeSource } from '../host/running-clock.js';
 import { PageBuffers } from './page-buffers.js';
 import type { Pending, Progress, Slice, Work } from './work.js';
 
@@ -46,8 +46,7 @@ export interface TailOwner {
   openTail(parts: readonly TailPart[], revision: Revision, options?: TailOptions): Tail;
 }
 
-export interface TailPorts {
-  readonly timers: Timers;
+export interface TailPorts extends TimeSource {
   read(work: Work, done: () => void): Pending | undefined;
   /** Whether a compaction or another store is waiting for this tail. */
   isUrgent(): boolean;
@@ -112,7 +111,7 @@ export class Tail implements Pending {
   hurryIfUrgent(): void {
     if (!this.ports.isUrgent()) return;
     const beforeBytes = this.leftBytes;
-    this.sweep ??= afterSilence(this.ports.timers, UNREAD_SWEEP_MS, () => {
+    this.sweep ??= runningClock(this.ports).after(UNREAD_SWEEP_MS, () => {
       this.sweep = undefined;
       const keepsPace = (beforeBytes - this.leftBytes) * URGENT_SWEEPS_MAX >= this.sizeBytes;
       if (keepsPace || this.mustBuffer()) this.hurryIfUrgent();

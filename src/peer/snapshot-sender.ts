@@ -14,7 +14,7 @@ import {
 } from '../base/limits.js';
 import { hex } from '../base/units.js';
 import type { NetworkError, TimerHandle } from '../host/host.js';
-import { afterSilence } from '../host/silence-timer.js';
+import { runningClock } from '../host/running-clock.js';
 import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Message } from '../wire/gen/raftpb.js';
 import { identityHeaders, type LocalMember } from './local-member.js';
@@ -192,7 +192,7 @@ export class SnapshotSender implements HttpStreamEvents {
 
   private expectProgress(): void {
     this.timer?.cancel();
-    this.timer = afterSilence(this.local.timers, PEER_SNAPSHOT_STALL_MS, () => {
+    this.timer = runningClock(this.local).after(PEER_SNAPSHOT_STALL_MS, () => {
       this.fail(`the peer read no data for ${PEER_SNAPSHOT_STALL_MS} ms`);
     });
   }

@@ -13,7 +13,7 @@ import { PEER_HEARTBEAT_MS, PEER_REDIAL_MS } from '../base/limits.js';
 import { hex, type MemberId } from '../base/units.js';
 import { compareVersions, MIN_PEER_VERSION, parseVersion } from '../base/version.js';
 import type { NetworkError, TimerHandle } from '../host/host.js';
-import { afterSilence } from '../host/silence-timer.js';
+import { type RunningClock, runningClock } from '../host/running-clock.js';
 import type { HttpClientStream, HttpStreamEvents } from '../rpc/http/http-client.js';
 import type { Http1Headers } from '../wire/http1.js';
 import { FEATURES_HEADER } from './link-report.js';
@@ -50,7 +50,7 @@ const BULK_BYTES_MIN = 512;
 /** A paused peer leaves one for each read timeout, because its kernel accepts every dial. */
 const REPLACED_STREAMS_MAX = 32;
 /** Long enough for a busy member to read all of its sockets. */
-const GRACE_MS_MIN = 50;
+const GRACE_MS = 50;
 const GONE = 410;
 const REFUSAL_BYTES_MAX = 256;
 
@@ -112,8 +112,8 @@ export class StreamReader {
   /** The writer has moved to the new stream, but its last messages may still be in flight. */
   private closeReplacedLater(): void {
     if (this.replaced.length === 0) return;
-    const { timers, silence } = this.local;
-    this.cleanup = afterSilence(timers, silence.readMs, () => this.closeReplaced());
+    const { readMs } = this.local.silence;
+    this.cleanup = runningClock(this.local).after(readMs, () => this.closeReplaced());
   }
 
   private closeReplaced(): void {
@@ -139,10 +139,13 @@ class Dialled implements HttpStreamEvents {
   private readonly kind: StreamKind;
   private readonly onState: (state: StreamState) => void;
   readonly url: string;
+  private readonly running: RunningClock;
   private readonly frames: FrameReader;
   stream: HttpClientStream | undefined = undefined;
   private timer: TimerHandle | undefined = undefined;
-  heardAtUs: number;
+  heardAtUs = 0;
+  /** The same moment on the running clock. */
+  private silentSinceUs = 0;
   bulkAtUs: number | undefined = undefined;
   /** It still delivers messages, but no longer counts as the stream from this peer. */
   isReplaced = false;
@@ -164,7 +167,8 @@ class Dialled implements HttpStreamEvents {
     this.onState = onState;
     this.url = remote.urls.current();
     this.frames = kind.reader({ from: remote.id, to: local.host.localId });
-    this.heardAtUs = local.clock.monotonicUs();
+    this.running = runningClock(local);
+    this.noteActivity();
     this.open();
   }
 
@@ -194,7 +198,7 @@ class Dialled implements HttpStreamEvents {
   // -------------------------------------------------------------------------- from the client
 
   onHead(status: number, headers: Http1Headers): void {
-    this.heardAtUs = this.local.clock.monotonicUs();
+    this.noteActivity();
     this.status = status;
     this.clusterId = headers.get('x-etcd-cluster-id');
     if (!this.isReplaced) this.reportProcess(headers.get(PROCESS_HEADER.toLowerCase()));
@@ -225,7 +229,7 @@ class Dialled implements HttpStreamEvents {
       this.refusal = (this.refusal + latin1(bytes)).slice(0, REFUSAL_BYTES_MAX);
       return;
     }
-    this.heardAtUs = this.local.clock.monotonicUs();
+    this.noteActivity();
     if (bytes.length >= BULK_BYTES_MIN) this.bulkAtUs = this.heardAtUs;
     this.remote.status.received(this.heardAtUs);
     this.remote.figures.receivedBytes.value += bytes.length;
@@ -304,24 +308,19 @@ class Dialled implements HttpStreamEvents {
   }
 
   /** Looks for signs of life; one timer, however many bytes come. */
-  private listen(delayMs: number): void {
-    const { clock, timers, silence } = this.local;
-    this.timer = timers.after(delayMs, () => {
-      const silentMs = (clock.monotonicUs() - this.heardAtUs) / 1000;
-      if (silentMs >= silence.readMs) this.confirmSilence(silentMs);
-      else this.listen(silence.readMs - silentMs);
+  private listen(delayMs: number, isGrace = false): void {
+    const { clock, silence } = this.local;
+    this.timer = this.running.after(delayMs, () => {
+      const leftMs = silence.readMs - (this.running.monotonicUs() - this.silentSinceUs) / 1000;
+      if (leftMs > 0) this.listen(leftMs);
+      else if (!isGrace) this.listen(GRACE_MS, true);
+      else this.onSilence((clock.monotonicUs() - this.heardAtUs) / 1000);
     });
   }
 
-  /** A timer is late if this process was paused. The peer then gets that time again. */
-  private confirmSilence(silentMs: number): void {
-    const { timers, silence } = this.local;
-    const { heardAtUs } = this;
-    const graceMs = Math.min(silence.readMs, GRACE_MS_MIN + silentMs - silence.readMs);
-    this.timer = afterSilence(timers, graceMs, () => {
-      if (this.heardAtUs === heardAtUs) this.onSilence(silentMs);
-      else this.listen(0);
-    });
+  private noteActivity(): void {
+    this.heardAtUs = this.local.clock.monotonicUs();
+    this.silentSinceUs = this.running.at(this.heardAtUs);
   }
 
   /** What has silenced the message stream has probably silenced the other connections too. */

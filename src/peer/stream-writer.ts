@@ -13,7 +13,7 @@ import { concatBytes } from '../base/bytes.js';
 import { PEER_HEARTBEAT_MS, PEER_STREAM_MESSAGES_MAX } from '../base/limits.js';
 import { hex } from '../base/units.js';
 import type { Address, TimerHandle } from '../host/host.js';
-import { afterSilence } from '../host/silence-timer.js';
+import { runningClock } from '../host/running-clock.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { type Message, MessageType } from '../wire/gen/raftpb.js';
 import { type Frame, REFERENCED_BYTES_MIN } from './append-frames.js';
@@ -141,10 +141,10 @@ export class StreamWriter {
 
   private waitForRoom(writtenBytes: number): void {
     this.isFull = true;
-    const { timers, silence } = this.local;
+    const { silence } = this.local;
     const limitMs = silence.writeMs + slowTransferMs(writtenBytes);
     this.stall?.cancel();
-    this.stall = afterSilence(timers, limitMs, () => {
+    this.stall = runningClock(this.local).after(limitMs, () => {
       const wouldRedial = this.isEtcdTs && this.remote.status.activeSinceUs !== undefined;
       if (wouldRedial) this.waitForRoom(0);
       else this.lose(`the peer read no data for ${limitMs} ms`);

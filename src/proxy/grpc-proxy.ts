@@ -150,11 +150,19 @@ export class GrpcProxy {
     },
     done: (error: NetworkError | undefined) => void,
   ): void {
-    const { network, timers } = this.options.host;
+    const { network, clock, timers } = this.options.host;
     const { address, tls, ...rest } = place;
     const kind = place.grpc === undefined ? 'metrics' : 'client';
     const isAffordable = descriptorBudget(this.options.host, this.options.log, kind);
-    const options = { network, timers, plain: tls === undefined, tls, isAffordable, ...rest };
+    const options = {
+      network,
+      clock,
+      timers,
+      plain: tls === undefined,
+      tls,
+      isAffordable,
+      ...rest,
+    };
     listenPort(
       { ...options, onDisconnect: this.grpc.options.onDisconnect },
       address,

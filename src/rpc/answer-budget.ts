@@ -15,8 +15,8 @@ import {
   STREAM_OUTPUT_HIGH_BYTES,
   UNREAD_SWEEP_MS,
 } from '../base/limits.js';
-import type { TimerHandle, Timers } from '../host/host.js';
-import { afterSilence } from '../host/silence-timer.js';
+import type { Clock, TimerHandle, Timers } from '../host/host.js';
+import { runningClock } from '../host/running-clock.js';
 import type { Share } from './share.js';
 
 /** A connection. */
@@ -30,6 +30,7 @@ export interface BudgetUser {
 }
 
 export interface BudgetOptions {
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly bytesMax: number;
   /** Added while one connection holds more than half of the budget, so that it does not block the others. */
@@ -108,7 +109,7 @@ export class AnswerBudget {
     if (this.sweep !== undefined) return;
     // What was taken before does not count.
     for (const each of this.options.users()) each.takenBytes();
-    this.sweep = afterSilence(this.options.timers, UNREAD_SWEEP_MS, this.cutIdle);
+    this.sweep = runningClock(this.options).after(UNREAD_SWEEP_MS, this.cutIdle);
   }
 
   forget(user: BudgetUser): void {
@@ -142,7 +143,7 @@ export class AnswerBudget {
   private readonly cutIdle = (): void => {
     this.sweep = undefined;
     if (this.waiting.size === 0) return;
-    this.sweep = afterSilence(this.options.timers, UNREAD_SWEEP_MS, this.cutIdle);
+    this.sweep = runningClock(this.options).after(UNREAD_SWEEP_MS, this.cutIdle);
     // A share grows when other tenants release theirs.
     this.arrange();
     if (this.hasRoom()) return;

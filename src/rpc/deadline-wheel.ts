@@ -6,7 +6,8 @@
 // runs.
 
 import { assert } from '../base/assert.js';
-import type { Clock, TimerHandle, Timers } from '../host/host.js';
+import type { TimerHandle } from '../host/host.js';
+import type { TimeSource } from '../host/running-clock.js';
 
 /** Fields that the wheel keeps in its items; born undefined and -1. */
 export interface WheelItem {
@@ -18,22 +19,17 @@ export interface WheelItem {
   onDeadline(nowUs: number): void;
 }
 
-interface WheelOptions {
-  readonly clock: Clock;
-  readonly timers: Timers;
+interface WheelOptions extends TimeSource {
   readonly tickMs: number;
-  /** The deadlines limit another process's silence, so a pause of this one postpones them. */
-  readonly skipsPauses?: boolean;
 }
 
 const SLOTS = 512;
 
 export class DeadlineWheel {
-  private readonly clock: Clock;
-  private readonly timers: Timers;
+  private readonly clock: TimeSource['clock'];
+  private readonly timers: TimeSource['timers'];
   private readonly tickMs: number;
   private readonly tickUs: number;
-  private readonly skipsPauses: boolean;
   private readonly heads: (WheelItem | undefined)[] = new Array(SLOTS).fill(undefined);
   private items = 0;
   /** Tick that was looked at last. */
@@ -44,7 +40,6 @@ export class DeadlineWheel {
   nowUs: number;
 
   constructor(options: WheelOptions) {
-    this.skipsPauses = options.skipsPauses === true;
     this.clock = options.clock;
     this.timers = options.timers;
     this.tickMs = options.tickMs;
@@ -93,11 +88,8 @@ export class DeadlineWheel {
   }
 
   private readonly onTick = (): void => {
-    const nowUs = this.clock.monotonicUs();
-    const lateUs = nowUs - this.nowUs - this.tickUs;
-    if (this.skipsPauses && lateUs > this.tickUs / 2) this.postpone(lateUs);
     this.timer = undefined;
-    this.nowUs = nowUs;
+    this.nowUs = this.clock.monotonicUs();
     const now = Math.floor(this.nowUs / this.tickUs);
     // After a long stop of the loop every list is looked at once, not once per missed tick.
     const first = Math.max(this.tick + 1, now - SLOTS + 1);
@@ -108,17 +100,6 @@ export class DeadlineWheel {
       this.timer = this.timers.after(this.tickMs, this.onTick);
     }
   };
-
-  private postpone(delayUs: number): void {
-    const items: WheelItem[] = [];
-    for (const head of this.heads)
-      for (let item = head; item !== undefined; item = item.wheelNext) items.push(item);
-    for (const item of items) {
-      this.remove(item);
-      item.deadlineUs += delayUs;
-      this.add(item);
-    }
-  }
 
   private fire(slot: number): void {
     let due: WheelItem[] | undefined;

@@ -20,6 +20,7 @@ import { concatBytes, EMPTY_BYTES } from '../base/bytes.js';
 import { HANDSHAKES_PER_TURN_MAX, HELD_BYTES_MAX, SNIFF_TIMEOUT_MS } from '../base/limits.js';
 import type {
   Address,
+  Clock,
   Connection,
   ConnectionEvents,
   Listener,
@@ -30,7 +31,7 @@ import type {
   TlsServerOptions,
 } from '../host/host.js';
 import { UnverifiedClientError } from '../host/host.js';
-import { afterSilence } from '../host/silence-timer.js';
+import { runningClock } from '../host/running-clock.js';
 import { CLIENT_PREFACE } from '../wire/http2/frames.js';
 import type { OnDisconnect } from './disconnect-log.js';
 import { type FirstProtocol, protocolOf, TLS_HANDSHAKE } from './first-bytes.js';
@@ -60,6 +61,7 @@ export interface PortTls {
 
 export interface PortOptions {
   readonly network: Network;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly grpc: GrpcServer | undefined;
   readonly http: HttpServer | undefined;
@@ -229,8 +231,8 @@ class Sniffer implements ConnectionEvents {
   }
 
   begin(): void {
-    const { timers, onDisconnect } = this.port.options;
-    this.timer = afterSilence(timers, SNIFF_TIMEOUT_MS, () => {
+    const { onDisconnect } = this.port.options;
+    this.timer = runningClock(this.port.options).after(SNIFF_TIMEOUT_MS, () => {
       onDisconnect?.(this.peer().address, 'no_request');
       this.drop();
     });

@@ -16,6 +16,7 @@ import {
 } from '../base/units.js';
 import { SERVER_VERSION, versionText } from '../base/version.js';
 import type { Host, TimerHandle } from '../host/host.js';
+import { runningClock } from '../host/running-clock.js';
 import type { Publication } from '../mvcc/answers.js';
 import { WatchFeed } from '../mvcc/watch/watch.js';
 import type { AskPeer, PeerHost, PeerTransport } from '../peer/ports.js';
@@ -68,14 +69,9 @@ export interface ServerPorts {
   readonly onRemoved: () => void;
 }
 
-/** Shorter delays of a tick come from load, and count towards the request timeout. */
-const PAUSE_US_MIN = 500_000;
-
 /** The steps of one part of a member. Each step runs for all parts, in the order of `makeParts`. */
 interface Part {
   start?(ready: () => void): void;
-  /** Before a tick that is late: the process did not run for this long. */
-  postpone?(pauseUs: number): void;
   tick?(nowUs: number): void;
   /** Ends its background work, also after a fatal error. */
   stop?(): void;
@@ -412,7 +408,15 @@ export class Server {
 
   private makeParts(): Part[] {
     const { replication, requests, administration, leaseTime, housekeeping, booted } = this;
+    const running = runningClock(this.host);
+    let hold: TimerHandle | undefined;
     return [
+      {
+        start: () => {
+          hold = running.hold(this.options.heartbeatIntervalMs);
+        },
+        stop: () => hold?.cancel(),
+      },
       {
         start: () => replication.connect(),
         tick: () => replication.tick(),
@@ -422,7 +426,6 @@ export class Server {
       { stop: () => this.apply.stop() },
       { tick: (nowUs) => this.leader.onTick(nowUs) },
       {
-        postpone: (pauseUs) => requests.postpone(pauseUs),
         tick: (nowUs) => requests.expire(nowUs),
         drain: () => requests.stop(),
       },
@@ -436,8 +439,7 @@ export class Server {
       },
       {
         start: () => leaseTime.start(),
-        postpone: (pauseUs) => leaseTime.requests.postpone(pauseUs),
-        tick: (nowUs) => leaseTime.tick(nowUs),
+        tick: (nowUs) => this.leases.expire(running.at(nowUs)),
         stop: () => leaseTime.stop(),
         drain: () => this.leases.stop(),
       },
@@ -565,7 +567,7 @@ export class Server {
       metrics: this.metrics.leases,
       graceMs: electionTicks(options) * options.heartbeatIntervalMs,
       retryMs: timeoutMs,
-      tickMs: options.heartbeatIntervalMs,
+      nowUs: () => runningClock(host).monotonicUs(),
       timeoutMs,
       lessor: () => this.currentState.lessor,
       author: () => this.currentState.auth.root(),
@@ -681,9 +683,7 @@ export class Server {
     this.ticker = host.timers.after(options.heartbeatIntervalMs, () => {
       this.tickLater();
       const nowUs = host.clock.monotonicUs();
-      const lateUs = nowUs - dueUs;
-      this.metrics.server.loopDelay.observe(Math.max(0, lateUs) / 1e6);
-      if (lateUs >= PAUSE_US_MIN) for (const part of this.parts) part.postpone?.(lateUs);
+      this.metrics.server.loopDelay.observe(Math.max(0, nowUs - dueUs) / 1e6);
       for (const part of this.parts) part.tick?.(nowUs);
     });
   }

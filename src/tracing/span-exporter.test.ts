@@ -59,7 +59,7 @@ class ExportWorld {
   /** Somebody listens at the port where nobody did. */
   open(port: number): void {
     const { time, network, grpc } = this.rpc;
-    const options = { network, timers: time, grpc, http: undefined, plain: true };
+    const options = { network, clock: time, timers: time, grpc, http: undefined, plain: true };
     const address = { kind: 'tcp', host: '127.0.0.1', port } as const;
     listenPort({ ...options, connectionsMax: 10 }, address, (error) => assert.ifError(error));
   }

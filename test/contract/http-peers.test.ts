@@ -118,6 +118,7 @@ before(async () => {
   const securePort = await listen({ ...shared, plain: false, tls });
   stack = {
     border,
+    clock: nodeClock,
     timers,
     network,
     grpc: server,

@@ -19,7 +19,7 @@ export class DiscoveryService {
     const handle = (exchange) =>
       exchange.readBody(4096, (body) => this.handle(exchange, fromUtf8(body)));
     const http = new HttpServer({ clock, timers, headerTimeoutMs: 300_000, handle });
-    const options = { network, timers, http, plain: true, connectionsMax: 100 };
+    const options = { network, clock, timers, http, plain: true, connectionsMax: 100 };
     listenPort(options, { kind: 'tcp', host: '10.0.0.99', port: 80 }, () => undefined);
   }
 

@@ -92,7 +92,7 @@ export class PeerMember implements PeerHost {
         if (!this.raftHttp.handle(exchange)) exchange.abort();
       },
     });
-    const port = { network, timers: time, grpc: undefined, http: this.http };
+    const port = { network, clock: time, timers: time, grpc: undefined, http: this.http };
     const tls = scheme === 'https' ? this.tls() : undefined;
     const options = { ...port, plain: tls === undefined, tls, connectionsMax: 1000 };
     listenPort(options, { kind: 'tcp', host: this.name, port: 2380 }, (error, opened) => {

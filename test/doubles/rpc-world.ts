@@ -73,6 +73,7 @@ export class RpcWorld {
     listenPort(
       {
         network,
+        clock: time,
         timers: time,
         grpc: this.grpc,
         http: this.http,

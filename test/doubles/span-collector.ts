@@ -48,7 +48,15 @@ export class SpanCollector {
       concurrentStreamsMax: 100,
       keepalive: { minTimeMs: 5000, intervalMs: 0, timeoutMs: 0 },
     });
-    const options = { network, timers, grpc, http: undefined, plain: true, connectionsMax: 10 };
+    const options = {
+      network,
+      clock,
+      timers,
+      grpc,
+      http: undefined,
+      plain: true,
+      connectionsMax: 10,
+    };
     return new Promise((resolve, reject) => {
       listenPort(options, { kind: 'tcp', host: '127.0.0.1', port: 0 }, (error, port) => {
         if (port === undefined) reject(error);

@@ -12,7 +12,7 @@ import { RAFT_BUGS } from './raft-bugs.js';
 import { SESSION_BUGS } from './session-bugs.js';
 import { STATE_BUGS } from './state-bugs.js';
 
-const MONOTONIC = 'clock.monotonicUs()';
+const MONOTONIC = 'runningClock(host).monotonicUs()';
 const WALL = 'clock.wallUs()';
 
 const MEMBER_BUGS: readonly Bug[] = [
@@ -79,14 +79,19 @@ const MEMBER_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/server/state/apply.ts',
-        find: `return this.ports.host.${MONOTONIC}`,
+        find: 'return runningClock(this.ports.host).monotonicUs()',
         replace: `return this.ports.host.${WALL}`,
       },
-      { file: 'src/server/leases/lease-keeper.ts', find: MONOTONIC, replace: WALL, times: 3 },
+      {
+        file: 'src/server/leases/lease-keeper.ts',
+        find: MONOTONIC,
+        replace: `host.${WALL}`,
+        times: 3,
+      },
       {
         file: 'src/server/server.ts',
-        find: 'retryMs: timeoutMs,\n',
-        replace: `retryMs: timeoutMs,\n      nowUs: () => host.${WALL},\n`,
+        find: MONOTONIC,
+        replace: `host.${WALL}`,
       },
     ],
     says: /^lease .*(: early|: late|is still there)$/,

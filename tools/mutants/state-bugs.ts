@@ -296,8 +296,8 @@ export const STATE_BUGS: readonly Bug[] = [
       },
       {
         file: 'src/server/requests/propose.ts',
-        find: 'if (waiter.deadlineUs > nowUs) continue;',
-        replace: `if (waiter.deadlineUs > nowUs) {
+        find: 'if (!this.isOverdue(waiter, nowUs)) continue;',
+        replace: `if (!this.isOverdue(waiter, nowUs)) {
         if (waiter.proposed && nowUs - waiter.askedUs > 1_000_000) {
           waiter.askedUs = nowUs;
           this.ports.propose([waiter.copy]);

@@ -40,6 +40,7 @@ import { writeTraced } from './traced-work.js';
 import { KeepAliveStreams } from './keep-alive.js';
 import type { LeaseServer } from '../server-views.js';
 import { encodeLeaseKeys } from '../lease-keys.js';
+import { runningClock } from '../../host/running-clock.js';
 
 /** An answer without a list is shorter; an item of the list of leases takes so much at most. */
 const SHORT_BYTES = 100;
@@ -183,7 +184,7 @@ export function timeToLiveOf(
   lease: LeaseView | undefined,
 ): LeaseTimeToLiveResponse {
   if (lease === undefined) return newLeaseTimeToLiveResponse({ id, ttl: -1 });
-  const ttl = lease.secondsLeft(server.host.clock.monotonicUs());
+  const ttl = lease.secondsLeft(runningClock(server.host).monotonicUs());
   return newLeaseTimeToLiveResponse({ id, ttl, grantedTtl: lease.ttlSeconds });
 }
 

@@ -17,7 +17,7 @@ import {
   SNAPSHOTS_READ_MAX,
 } from '../../base/limits.js';
 import type { IncrementalHash, TimerHandle } from '../../host/host.js';
-import { afterSilence } from '../../host/silence-timer.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import { encodeSnapshotResponse, newSnapshotResponse } from '../../wire/gen/etcdserverpb.js';
@@ -173,7 +173,7 @@ class DatabaseStream {
 
   private expectProgress(): void {
     this.stall?.cancel();
-    this.stall = afterSilence(this.server.host.timers, SNAPSHOT_STALL_MS, () => {
+    this.stall = runningClock(this.server.host).after(SNAPSHOT_STALL_MS, () => {
       this.end();
       this.call.fail(STALLED);
     });

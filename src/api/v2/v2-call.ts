@@ -5,7 +5,7 @@ import { V2_COPYING_KEY } from '../../base/key-space.js';
 import { Code, Errors, type StatusCode } from '../../base/errors.js';
 import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
-import { afterSilence } from '../../host/silence-timer.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { AnswerGate, GateCall } from '../../rpc/answer-gate.js';
 import type { LocalCall, LocalCallEvents } from '../../rpc/grpc/local-call.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
@@ -78,7 +78,7 @@ export class V2Call implements BodyHolder {
     this.route = route;
     this.gate = ports.grpc.openGate(exchange.peer, () => this.abort(), ports.grpc.httpBudget);
     this.caller = new V2Caller(ports, exchange, this.gate);
-    this.deadline = afterSilence(ports.server.host.timers, V2_REQUEST_MS, () =>
+    this.deadline = runningClock(ports.server.host).after(V2_REQUEST_MS, () =>
       this.refuse(Errors.timeout),
     );
     exchange.onClose(() => this.close());
@@ -117,7 +117,7 @@ export class V2Call implements BodyHolder {
     if (waiting.size === 1) start();
     else {
       const cause = `the request waited ${V2_QUEUE_MS / 1000} s for ${awaited}, and had no effect; try again`;
-      patience = afterSilence(server.host.timers, V2_QUEUE_MS, () =>
+      patience = runningClock(server.host).after(V2_QUEUE_MS, () =>
         this.fail(new V2Error('internal', cause)),
       );
     }

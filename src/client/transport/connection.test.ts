@@ -73,7 +73,15 @@ class ClientWorld extends RpcWorld {
   /** Another door to the same server. */
   openSecondPort(): string {
     const { network, time, grpc, http } = this;
-    const options = { network, timers: time, grpc, http, plain: true, connectionsMax: 10 };
+    const options = {
+      network,
+      clock: time,
+      timers: time,
+      grpc,
+      http,
+      plain: true,
+      connectionsMax: 10,
+    };
     const opened: string[] = [];
     listenPort(options, { kind: 'tcp', host: '127.0.0.1', port: 0 }, (_error, port) => {
       if (port !== undefined) opened.push(textOf(port.address));

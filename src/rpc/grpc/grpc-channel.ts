@@ -19,6 +19,7 @@ import type {
   Timers,
   TlsClientOptions,
 } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import { errorName, SettingId } from '../../wire/http2/frames.js';
 import { formatTimeout, type GrpcStatus, quoteGo } from '../../wire/grpc.js';
 import { MessageGrants } from '../../wire/grpc-message.js';
@@ -84,11 +85,11 @@ export class ChannelShared {
     const { clock, timers } = options;
     this.flusher = new Flusher(options);
     this.callWheel = new DeadlineWheel({ clock, timers, tickMs: CALL_TICK_MS });
+    const running = runningClock(options);
     this.keepaliveWheel = new DeadlineWheel({
-      clock,
-      timers,
+      clock: running,
+      timers: running,
       tickMs: KEEPALIVE_TICK_MS,
-      skipsPauses: true,
     });
   }
 }

@@ -20,6 +20,7 @@ import {
   STREAMS_UNSENT_BYTES_MAX,
 } from '../../base/limits.js';
 import type { Connection, NetworkError, TimerHandle } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import { ErrorCode, SettingId } from '../../wire/http2/frames.js';
 import { trailersOnly } from '../../wire/grpc.js';
 import { MessageGrants } from '../../wire/grpc-message.js';
@@ -84,11 +85,11 @@ export class GrpcServer {
     this.options = options;
     const { clock, timers } = options;
     this.callWheel = new DeadlineWheel({ clock, timers, tickMs: CALL_TICK_MS });
+    const running = runningClock(options);
     this.keepaliveWheel = new DeadlineWheel({
-      clock,
-      timers,
+      clock: running,
+      timers: running,
       tickMs: KEEPALIVE_TICK_MS,
-      skipsPauses: true,
     });
     this.flusher = new Flusher(options);
     const bytesMax = options.outputBytesMax ?? HTTP2_OUTPUT_BYTES_MAX;
@@ -99,12 +100,14 @@ export class GrpcServer {
       bytesMax: Math.min(HTTP2_HEADERS_OF_SERVER_BYTES_MAX, this.requests.bytesMax),
     };
     this.answerBudget = new AnswerBudget({
+      clock,
       timers,
       bytesMax,
       largestReaderBytes: options.largestReaderBytes,
       users: () => this.answerGates(),
     });
     this.httpBudget = new AnswerBudget({
+      clock,
       timers,
       bytesMax: bytesMax / 2,
       users: () => [...this.otherAnswers].filter(({ budget }) => budget === this.httpBudget),
@@ -169,7 +172,8 @@ export class GrpcServer {
   budgetsOf(share: CallShare): Budgets {
     const known = this.tenantBudgets.get(share);
     if (known !== undefined) return known;
-    const common = { timers: this.options.timers, bytesMax: this.outputTotal.bytesMax };
+    const { clock, timers } = this.options;
+    const common = { clock, timers, bytesMax: this.outputTotal.bytesMax };
     const answers: AnswerBudget = new AnswerBudget({
       ...common,
       users: () => this.answerGates().filter(({ budget }) => budget === answers),

@@ -20,7 +20,7 @@ import {
   type Timers,
   type TlsClientOptions,
 } from '../../host/host.js';
-import { afterSilence } from '../../host/silence-timer.js';
+import { type RunningClock, runningClock } from '../../host/running-clock.js';
 import {
   chunkOf,
   encodeHead,
@@ -126,7 +126,7 @@ export class HttpClient {
   ): { cancel(): void } {
     const call = new WholeAnswer(limits.bodyBytesMax, done);
     const stream = this.stream(request, call);
-    call.begin(stream, this.options.timers, limits.timeoutMs);
+    call.begin(stream, runningClock(this.options), limits.timeoutMs);
     return { cancel: () => call.cancel() };
   }
 
@@ -229,10 +229,10 @@ class ClientExchange implements HttpClientStream {
     const idle = this.hasWholeBody() ? this.client.takeIdle(poolOf(this.request)) : undefined;
     if (idle === undefined) return this.connect();
     this.wasReused = true;
-    const { clock, timers } = this.client.options;
-    this.reusedAtUs = clock.monotonicUs();
+    const { options } = this.client;
+    this.reusedAtUs = options.clock.monotonicUs();
     if (staleAfterMs !== undefined)
-      this.staleTimer = afterSilence(timers, staleAfterMs, () => this.cut());
+      this.staleTimer = runningClock(options).after(staleAfterMs, () => this.cut());
     this.send(idle);
   }
 
@@ -535,12 +535,10 @@ class WholeAnswer implements HttpStreamEvents {
     });
   }
 
-  begin(stream: HttpClientStream, timers: Timers, timeoutMs: number | undefined): void {
+  begin(stream: HttpClientStream, running: RunningClock, timeoutMs: number | undefined): void {
     this.stream = stream;
     if (timeoutMs === undefined || this.isDone) return;
-    this.timer = afterSilence(timers, timeoutMs, () =>
-      this.fail('ETIMEDOUT', 'response timed out'),
-    );
+    this.timer = running.after(timeoutMs, () => this.fail('ETIMEDOUT', 'response timed out'));
   }
 
   cancel(): void {

@@ -18,6 +18,7 @@ import type {
   TimerHandle,
   Timers,
 } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import { httpDate, reasonPhrase } from '../../wire/http-text.js';
 import { encodeHead, type Http1Head, Http1Reader, type Http1Sink } from '../../wire/http1.js';
 import type { AnswerGate } from '../answer-gate.js';
@@ -61,8 +62,8 @@ export class HttpServer {
 
   constructor(options: HttpServerOptions) {
     this.options = options;
-    const { clock, timers } = options;
-    this.wheel = new DeadlineWheel({ clock, timers, tickMs: TICK_MS, skipsPauses: true });
+    const running = runningClock(options);
+    this.wheel = new DeadlineWheel({ clock: running, timers: running, tickMs: TICK_MS });
   }
 
   accept(connection: Connection, peer: Peer, firstBytes: Uint8Array): void {
@@ -363,7 +364,7 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
   private setDeadline(timeoutMs: number | undefined): void {
     this.server.wheel.remove(this);
     if (timeoutMs === undefined) return;
-    this.deadlineUs = this.server.options.clock.monotonicUs() + timeoutMs * 1000;
+    this.deadlineUs = runningClock(this.server.options).monotonicUs() + timeoutMs * 1000;
     this.server.wheel.add(this);
   }
 

@@ -8,6 +8,7 @@
 
 import { PEER_QUESTION_PAUSE_MS } from '../../base/limits.js';
 import type { Clock, Timers } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import { UrlPicker } from '../../peer/peer-url.js';
 import type { AskPeer, PeerAnswer, PeerQuestion } from '../../peer/ports.js';
 
@@ -20,6 +21,7 @@ export interface AskLeaderPorts {
 }
 
 export interface LeaderQuestion extends Omit<PeerQuestion, 'url' | 'timeoutMs'> {
+  /** On the running clock. */
   readonly latestUs: number;
   /** Once it returns true, the question ends instead of being repeated. */
   readonly isAbandoned?: () => boolean;
@@ -41,7 +43,7 @@ function askLeader(
   question: LeaderQuestion,
   take: (answer: PeerAnswer | undefined) => boolean,
 ): { cancel(): void } {
-  const { clock, timers, askPeer, leaderUrls, picker } = ports;
+  const { timers, askPeer, leaderUrls, picker } = ports;
   const { latestUs, isAbandoned, ...rest } = question;
   let step: { cancel(): void };
   let isOver = false;
@@ -49,7 +51,7 @@ function askLeader(
     if (isOver) return;
     picker.update(leaderUrls());
     const url = picker.current();
-    const leftUs = latestUs - clock.monotonicUs();
+    const leftUs = latestUs - runningClock(ports).monotonicUs();
     if (leftUs <= 0 || isAbandoned?.()) take(undefined);
     else if (url === '') later();
     else {

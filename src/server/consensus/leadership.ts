@@ -9,13 +9,14 @@ import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
 import { hex, type MemberId } from '../../base/units.js';
 import type { Membership } from '../../cluster/membership.js';
-import type { TimerHandle, Timers } from '../../host/host.js';
-import { afterSilence } from '../../host/silence-timer.js';
+import type { Clock, TimerHandle, Timers } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { Raft } from '../../raft/raft.js';
 import { type Answer, DONE } from '../state/applied.js';
 import { chooseSuccessor, type SuccessorPorts } from './successor.js';
 
 export interface LeadershipPorts extends SuccessorPorts {
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Logger;
   /** How long a member that stops waits for its successor. */
@@ -132,7 +133,7 @@ class Handover {
     this.ports = ports;
     this.leadership = leadership;
     this.done = done;
-    this.deadline = afterSilence(ports.timers, ports.timeoutMs, () => {
+    this.deadline = runningClock(ports).after(ports.timeoutMs, () => {
       this.end(Errors.leaderTransferTimeout);
     });
   }

@@ -21,6 +21,7 @@ import {
 import type { Logger } from '../../base/log.js';
 import { hex, type LeaseId } from '../../base/units.js';
 import type { Host, TimerHandle } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { Lessor } from '../../lease/lessor.js';
 import type { LeaseMetrics } from '../../lease/metrics.js';
 import {
@@ -96,7 +97,7 @@ export class LeaseKeeper {
   promote(extraGraceUs = 0): void {
     const { host, graceMs } = this.ports;
     const lessor = this.ports.lessor();
-    lessor.promote(host.clock.monotonicUs(), graceMs * 1000 + extraGraceUs);
+    lessor.promote(runningClock(host).monotonicUs(), graceMs * 1000 + extraGraceUs);
     host.jobs.start('normal', (pastBudget) =>
       lessor.continuePromotion(pastBudget) ? 'done' : 'again',
     );
@@ -114,7 +115,7 @@ export class LeaseKeeper {
     const lessor = this.ports.lessor();
     const max = LEASE_REVOKES_PER_ROUND - this.expired.length;
     const limits = { max, retryUs: retryMs * 1000 };
-    const found = lessor.takeExpired(host.clock.monotonicUs(), limits);
+    const found = lessor.takeExpired(runningClock(host).monotonicUs(), limits);
     if (found.length === 0) return;
     this.ports.confirmLeadership((leads) => {
       if (!leads)
@@ -156,7 +157,7 @@ export class LeaseKeeper {
     if (!this.isCheckpointDue || this.isCheckpointing) return;
     this.isCheckpointDue = false;
     const { host, proposals } = this.ports;
-    const nowUs = host.clock.monotonicUs();
+    const nowUs = runningClock(host).monotonicUs();
     const checkpoints = this.ports.lessor().takeCheckpoints(nowUs, LEASE_CHECKPOINTS_PER_ENTRY);
     if (checkpoints.length === 0) return;
     this.isCheckpointing = true;

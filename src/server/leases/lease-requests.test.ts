@@ -47,6 +47,7 @@ class Fixture {
   readonly proposals = new Proposals({
     ids: this.ids,
     nowUs: () => this.time.monotonicUs(),
+    running: { at: (nowUs) => nowUs },
     timeoutMs: 7000,
     requestBytesMax: 1_000_000,
     revokesFirst: false,

@@ -37,6 +37,7 @@ const MANY_KEYS_MIN = 128;
 export type LeaseAnswer = (answer: LeaseView | undefined | EtcdError) => void;
 
 export interface LeaseRequestsPorts {
+  /** The running clock, which leases follow too. */
   readonly nowUs: () => number;
   readonly timeoutMs: number;
   readonly lessor: () => Lessor;
@@ -70,7 +71,7 @@ class Question {
   readonly wantsKeys: boolean;
   readonly isBatched: boolean;
   /** When it gives up waiting for a primary. */
-  latestUs: number;
+  readonly latestUs: number;
   private readonly answer: LeaseAnswer;
   isOver = false;
   /** Where it waits, and until when at most. */
@@ -173,14 +174,6 @@ export class LeaseRequests {
       if (question.index > index) continue;
       question.leave();
       this.decide(question);
-    }
-  }
-
-  /** A pause of this process does not count towards the timeouts. */
-  postpone(pauseUs: number): void {
-    for (const question of [...this.forPrimary, ...this.forApply]) {
-      question.latestUs += pauseUs;
-      question.deadlineUs += pauseUs;
     }
   }
 

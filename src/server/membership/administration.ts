@@ -77,9 +77,9 @@ export class Administration {
       sha1: (bytes) => host.crypto.sha1(bytes),
       isStrict: options.strictReconfigCheck,
     });
-    const { timers } = host;
+    const { clock, timers } = host;
     const { heartbeatIntervalMs: heartbeatMs } = options;
-    this.leadership = new Leadership({ ...shared, timers, heartbeatMs });
+    this.leadership = new Leadership({ ...shared, clock, timers, heartbeatMs });
     this.downgrades = new Downgrades(ports);
     this.implementations = new Implementations(shared);
   }

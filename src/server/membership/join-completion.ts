@@ -16,6 +16,7 @@ import { type MemberRecord, parseMembers } from '../../cluster/member-record.js'
 import type { Membership } from '../../cluster/membership.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { AskLeader } from '../consensus/ask-leader.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { Reconfiguration } from './reconfigure.js';
@@ -66,10 +67,10 @@ export class JoinCompletion {
       this.finish();
       return;
     }
-    const startUs = host.clock.monotonicUs();
+    const startUs = runningClock(host).monotonicUs();
     read((error) => {
       if (this.done === undefined) return;
-      const tookMs = (host.clock.monotonicUs() - startUs) / 1000;
+      const tookMs = (runningClock(host).monotonicUs() - startUs) / 1000;
       if (error === undefined && tookMs <= options.electionTimeoutMs) this.compareWithLeader();
       else this.retry('this member has not caught up with the leader');
     });
@@ -82,7 +83,7 @@ export class JoinCompletion {
 
   private compareWithLeader(): void {
     const { host, options, membership, askLeader } = this.ports;
-    const latestUs = host.clock.monotonicUs() + requestTimeoutMs(options) * 1000;
+    const latestUs = runningClock(host).monotonicUs() + requestTimeoutMs(options) * 1000;
     this.pending = askLeader({ method: 'GET', path: '/members', latestUs }, (response) => {
       const members = response && parseMembers(fromUtf8(response.body));
       const local = membershipText(membership().members());

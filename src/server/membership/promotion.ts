@@ -13,6 +13,7 @@ import type { Index, MemberId } from '../../base/units.js';
 import { parseMembers } from '../../cluster/member-record.js';
 import type { Membership } from '../../cluster/membership.js';
 import type { Host } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { PeerAnswer } from '../../peer/ports.js';
 import type { Raft } from '../../raft/raft.js';
 import type { Answer, Outcome } from '../state/applied.js';
@@ -144,7 +145,7 @@ export class Promotion {
   }
 
   private nowUs(): number {
-    return this.ports.host.clock.monotonicUs();
+    return runningClock(this.ports.host).monotonicUs();
   }
 }
 

@@ -11,7 +11,7 @@ import { REPAIR_CONTEXT } from '../../cluster/conf-change.js';
 import { foundingMemberId } from '../../cluster/identity.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
-import { afterSilence } from '../../host/silence-timer.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { AskPeer, PeerAnswer } from '../../peer/ports.js';
 import type { MemoryStableLog } from '../../raft/raft.js';
 import type { RootPin } from '../../storage/backend/backend.js';
@@ -253,7 +253,7 @@ export class Donor {
   }
 
   private releaseLater(memberId: string): TimerHandle {
-    return afterSilence(this.member.host.timers, IDLE_MS, () => this.release(memberId));
+    return runningClock(this.member.host).after(IDLE_MS, () => this.release(memberId));
   }
 
   private release(memberId: string): void {

@@ -21,6 +21,7 @@ import { PROPOSALS_WAITING_MAX } from '../../base/limits.js';
 import type { MemberId, Revision } from '../../base/units.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import { counterSwap, swappedKey } from '../../wire/counter-swap.js';
 import { encodeTxnRequest, type TxnRequest } from '../../wire/gen/etcdserverpb.js';
 import { decodeKeyValue } from '../../wire/gen/mvccpb.js';
@@ -129,7 +130,7 @@ class CounterQueue {
   add(increment: Increment): void {
     const { host, options } = this.server;
     this.usedUs = host.clock.monotonicUs();
-    const expiryUs = this.usedUs + requestTimeoutMs(options) * 1000;
+    const expiryUs = runningClock(host).at(this.usedUs) + requestTimeoutMs(options) * 1000;
     this.waiting.push({ increment, expiryUs, isSynced: false });
     this.schedule();
   }
@@ -179,7 +180,7 @@ class CounterQueue {
   }
 
   private takeBatch(): Queued[] {
-    const nowUs = this.server.host.clock.monotonicUs();
+    const nowUs = runningClock(this.server.host).monotonicUs();
     const batch: Queued[] = [];
     for (const queued of this.waiting.splice(0)) {
       const { increment, expiryUs } = queued;

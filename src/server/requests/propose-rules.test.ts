@@ -22,6 +22,7 @@ function start(overrides = {}) {
   const proposals = new Proposals({
     ids,
     nowUs: () => state.nowUs,
+    running: { at: (nowUs) => nowUs },
     timeoutMs: 7000,
     requestBytesMax: 1000,
     revokesFirst: true,
@@ -296,3 +297,23 @@ for (const [steps, expected] of [
     assert.equal(ended.length, responses.length);
   });
 }
+
+test("a pause counts towards a caller's deadline, but not towards the request timeout", () => {
+  let pausedUs = 0;
+  const { proposals, put, flush, responses } = start({ running: { at: (us) => us - pausedUs } });
+  const failedAt = (seconds) => {
+    proposals.expire(seconds * 1e6);
+    return responses.splice(0).map(([key]) => key);
+  };
+  put('no deadline');
+  put('during the pause', { deadlineUs: 20e6 });
+  put('after the pause', { deadlineUs: 33e6 });
+  flush();
+  pausedUs = 30e6;
+  assert.deepEqual([30, 33, 36.9, 37].map(failedAt), [
+    ['during the pause'],
+    ['after the pause'],
+    [],
+    ['no deadline'],
+  ]);
+});

@@ -32,6 +32,7 @@ class Fixture {
     this.proposals = new Proposals({
       ids: this.ids,
       nowUs: () => this.nowUs,
+      running: { at: (nowUs) => nowUs },
       timeoutMs: 7000,
       requestBytesMax,
       repetition,

@@ -36,6 +36,7 @@ import type { FailoverActions } from '../metrics/failover-actions.js';
 import { Admission } from './admission.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { RequestIds } from '../state/request-ids.js';
+import type { RunningClock } from '../../host/running-clock.js';
 
 /** A proposal that no leader took within its time: gRPC's words, not etcd's. */
 const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadline exceeded');
@@ -68,8 +69,9 @@ interface Waiter {
   readonly id: number;
   readonly kind: number;
   readonly sinceUs: number;
+  /** The request timeout is on the running clock, and the caller's deadline on the real one. */
   deadlineUs: number;
-  readonly callerDeadlineUs: number | undefined;
+  callerDeadlineUs: number;
   readonly answer: Answer;
   readonly caller: ProposalCaller | undefined;
   readonly response: ResponseOptions | undefined;
@@ -86,6 +88,7 @@ interface Waiter {
 export interface ProposalsPorts {
   readonly ids: RequestIds;
   readonly nowUs: () => number;
+  readonly running: Pick<RunningClock, 'at'>;
   readonly timeoutMs: number;
   readonly requestBytesMax: number;
   /** Revocations pass a little longer than the rest (feature gate PriorityRequest). */
@@ -161,14 +164,12 @@ export class Proposals {
     }
     charge(caller?.origin, proposalUnits(entry.length));
     const sinceUs = ports.nowUs();
-    const latestUs = sinceUs + ports.timeoutMs * 1000;
-    const deadlineUs = Math.min(latestUs, request.deadlineUs ?? latestUs);
     const waiter: Waiter = {
       id: ports.ids.ordinal(counter),
       kind: request.kind,
       sinceUs,
-      deadlineUs,
-      callerDeadlineUs: request.deadlineUs,
+      deadlineUs: ports.running.at(sinceUs) + ports.timeoutMs * 1000,
+      callerDeadlineUs: request.deadlineUs ?? Infinity,
       answer,
       caller,
       response: request.response,
@@ -259,9 +260,9 @@ export class Proposals {
    */
   onTermOpened(term: Term): void {
     const nowUs = this.ports.nowUs();
-    const latestUs = nowUs + PROPOSAL_LOST_AFTER_MS * 1000;
+    const latestUs = this.ports.running.at(nowUs) + PROPOSAL_LOST_AFTER_MS * 1000;
     for (const waiter of this.waiters.all()) {
-      if (waiter.deadlineUs <= nowUs) waiter.entry = undefined;
+      if (this.isOverdue(waiter, nowUs)) waiter.entry = undefined;
       if (waiter.isDoubtful && waiter.entry === undefined)
         waiter.deadlineUs = Math.min(waiter.deadlineUs, latestUs);
     }
@@ -289,26 +290,23 @@ export class Proposals {
       .filter((waiter) => waiter.entry !== undefined && waiter.term > 0 && waiter.term < term);
   }
 
-  /** Extends the request timeout, but not past a caller's own deadline. */
-  postpone(pauseUs: number): void {
-    for (const waiter of this.waiters.all()) {
-      const { deadlineUs, callerDeadlineUs = Infinity } = waiter;
-      if (deadlineUs < callerDeadlineUs)
-        waiter.deadlineUs = Math.min(deadlineUs + pauseUs, callerDeadlineUs);
-    }
-  }
-
   /** Called by the member's ticker: answers those whose time is over. */
   expire(nowUs: number): void {
     this.admission.tick(nowUs, this.waiters.size);
     for (const waiter of this.waiters.all()) {
-      if (waiter.deadlineUs > nowUs) continue;
+      if (!this.isOverdue(waiter, nowUs)) continue;
       const { proposed, sinceUs, caller } = waiter;
       const error = proposed ? this.ports.timeoutError(sinceUs) : DEADLINE_EXCEEDED;
-      if (proposed && caller?.onOverdue?.(error)) waiter.deadlineUs += this.ports.timeoutMs * 1000;
-      else this.lose(waiter, error);
+      if (proposed && caller?.onOverdue?.(error)) {
+        waiter.deadlineUs = this.ports.running.at(nowUs) + this.ports.timeoutMs * 1000;
+        waiter.callerDeadlineUs = Infinity;
+      } else this.lose(waiter, error);
     }
     this.pruneQueue();
+  }
+
+  private isOverdue({ deadlineUs, callerDeadlineUs }: Waiter, nowUs: number): boolean {
+    return callerDeadlineUs <= nowUs || deadlineUs <= this.ports.running.at(nowUs);
   }
 
   private dropAbandoned(waiters: readonly Waiter[]): void {

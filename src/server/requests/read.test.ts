@@ -9,6 +9,7 @@ import { LinearizableReads } from './read.js';
 
 class Fixture {
   nowUs = 0;
+  pausedUs = 0;
   applied = 0;
   turns = 0;
   readonly asked: Uint8Array[] = [];
@@ -18,6 +19,7 @@ class Fixture {
   readonly metrics = serverMetrics(new Registry());
   readonly reads = new LinearizableReads({
     nowUs: () => this.nowUs,
+    running: { at: (nowUs) => nowUs - this.pausedUs },
     timers: { after: () => ({ cancel: () => undefined }) },
     timeoutMs: 7000,
     nextContext: () => ++this.lastContext,
@@ -155,4 +157,23 @@ test('stop ends confirmed, asked and waiting reads once', () => {
     ['waiting', Errors.stopped],
     ['later', Errors.stopped],
   ]);
+});
+
+test('a pause counts neither for a read that awaits the apply nor for one that awaits the leader', () => {
+  const f = new Fixture();
+  const failedAt = (seconds) => {
+    f.nowUs = f.pausedUs + seconds * 1e6;
+    f.reads.expire(f.nowUs);
+    return f.answers.splice(0).map(([name]) => name);
+  };
+  f.pausedUs = 20e6;
+  failedAt(0);
+  f.request('confirmed');
+  f.reads.flush();
+  f.confirm(0, 5);
+  failedAt(1);
+  f.request('asking');
+  f.reads.flush();
+  f.pausedUs += 30e6;
+  assert.deepEqual([6.9, 7, 7.9, 8].map(failedAt), [[], ['confirmed'], [], ['asking']]);
 });

@@ -14,6 +14,7 @@
 import { type EtcdError, Errors } from '../../base/errors.js';
 import type { Index } from '../../base/units.js';
 import type { Timers } from '../../host/host.js';
+import type { RunningClock } from '../../host/running-clock.js';
 import type { ServerMetrics } from '../metrics/metrics.js';
 
 export type ReadAnswer = (refusal: EtcdError | undefined) => void;
@@ -27,7 +28,8 @@ interface Round {
   /** Contexts of the requests made for this round; an answer to any of them counts. */
   readonly contexts: Set<bigint>;
   readonly readers: ReadAnswer[];
-  deadlineUs: number;
+  /** On the running clock. */
+  readonly deadlineUs: number;
   askedAtUs: number;
   /** Known once the leader has answered. */
   index: Index | undefined;
@@ -36,6 +38,7 @@ interface Round {
 export interface LinearizableReadsPorts {
   readonly timers: Pick<Timers, 'after'>;
   readonly nowUs: () => number;
+  readonly running: Pick<RunningClock, 'at'>;
   readonly timeoutMs: number;
   readonly nextContext: () => bigint;
   readonly readIndex: (context: Uint8Array) => void;
@@ -74,7 +77,7 @@ export class LinearizableReads {
     const round: Round = {
       contexts: new Set(),
       readers: this.waiting,
-      deadlineUs: nowUs + this.ports.timeoutMs * 1000,
+      deadlineUs: this.ports.running.at(nowUs) + this.ports.timeoutMs * 1000,
       askedAtUs: nowUs,
       index: undefined,
     };
@@ -137,16 +140,13 @@ export class LinearizableReads {
     if (newest !== undefined) this.ask(newest, this.ports.nowUs());
   }
 
-  postpone(pauseUs: number): void {
-    for (const round of [...this.asking, ...this.confirmed]) round.deadlineUs += pauseUs;
-  }
-
   /** Called by the member's ticker. */
   expire(nowUs: number): void {
-    const late = this.confirmed.filter((round) => round.deadlineUs <= nowUs);
-    this.confirmed = this.confirmed.filter((round) => round.deadlineUs > nowUs);
+    const runningUs = this.ports.running.at(nowUs);
+    const late = this.confirmed.filter((round) => round.deadlineUs <= runningUs);
+    this.confirmed = this.confirmed.filter((round) => round.deadlineUs > runningUs);
     for (const round of late) finish(round, Errors.timeout);
-    const expired = this.asking.filter((round) => round.deadlineUs <= nowUs).length;
+    const expired = this.asking.filter((round) => round.deadlineUs <= runningUs).length;
     for (const round of this.asking.splice(0, expired)) {
       this.ports.metrics.readIndexesSlow.value += 1;
       finish(round, Errors.timeout);

@@ -5,6 +5,7 @@ import type { EtcdError } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, MemberId, Term } from '../../base/units.js';
 import type { Host } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { Raft } from '../../raft/raft.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
@@ -46,11 +47,12 @@ export class Requests {
     const ids = new RequestIds(ports.localId, host.clock.wallUs() / 1000);
     const times = new RequestTimes({ host, log, metrics, slowMs });
     const nowUs = (): number => times.nowUs();
+    const running = runningClock(host);
     const timeoutMs = requestTimeoutMs(options);
     this.ids = ids;
     this.times = times;
     this.proposals = new Proposals({
-      ...{ ids, nowUs, timeoutMs, scheduleTurn },
+      ...{ ids, nowUs, running, timeoutMs, scheduleTurn },
       requestBytesMax: options.requestBytesMax,
       revokesFirst: options.featureGates.PriorityRequest,
       takesProposals: ports.takesProposals,
@@ -64,7 +66,7 @@ export class Requests {
       },
     });
     this.reads = new LinearizableReads({
-      ...{ nowUs, timeoutMs, metrics, appliedIndex, scheduleTurn },
+      ...{ nowUs, running, timeoutMs, metrics, appliedIndex, scheduleTurn },
       timers: host.timers,
       nextContext: () => ids.whole(ids.next()),
       readIndex: ports.readIndex,
@@ -82,12 +84,6 @@ export class Requests {
   onTermOpened(term: Term): void {
     this.proposals.onTermOpened(term);
     this.reads.askAgain();
-  }
-
-  /** A pause of this process does not count towards the request timeout. */
-  postpone(pauseUs: number): void {
-    this.proposals.postpone(pauseUs);
-    this.reads.postpone(pauseUs);
   }
 
   expire(nowUs: number): void {

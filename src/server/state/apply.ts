@@ -16,6 +16,7 @@ import type { Logger } from '../../base/log.js';
 import type { Index, LeaseId, Term } from '../../base/units.js';
 import type { ResponseOptions } from '../../mvcc/answers.js';
 import type { Host } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { StorageApply } from '../../raft/raft.js';
 import {
   AlarmType,
@@ -61,7 +62,7 @@ import { decodeV2Request, v3Equivalent } from '../v2-store/v2-requests.js';
 const APPLY_BYTES_PER_ENTRY = 1024;
 
 export interface ApplyLoopPorts {
-  readonly host: Pick<Host, 'clock' | 'jobs' | 'passwords'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'jobs' | 'passwords'>;
   readonly log: Logger;
   readonly metrics: ServerMetrics;
   /** Longer ones are told of (`--warning-apply-duration`). */
@@ -373,11 +374,11 @@ export class ApplyLoop {
     } else if (request.compaction !== undefined) {
       applyCompaction(this.kv, request.compaction, done);
     } else if (request.leaseGrant !== undefined) {
-      done(applyLeaseGrant(this.kv, request.leaseGrant, this.nowUs()));
+      done(applyLeaseGrant(this.kv, request.leaseGrant, this.leaseTimeUs()));
     } else if (request.leaseRevoke !== undefined) {
       this.revokeLease(request.leaseRevoke, done);
     } else if (request.leaseCheckpoint !== undefined) {
-      done(applyLeaseCheckpoint(this.kv, request.leaseCheckpoint, this.nowUs()));
+      done(applyLeaseCheckpoint(this.kv, request.leaseCheckpoint, this.leaseTimeUs()));
     } else if (request.alarm !== undefined) {
       done(applyAlarm(state, request.alarm, request.header?.username));
     } else if (request.clusterMemberAttrSet !== undefined) {
@@ -417,6 +418,10 @@ export class ApplyLoop {
       done(outcome);
       if (!isEtcdError(outcome)) this.ports.onLeaseRevoked(request.id);
     });
+  }
+
+  private leaseTimeUs(): number {
+    return runningClock(this.ports.host).monotonicUs();
   }
 
   private nowUs(): number {

@@ -8,6 +8,7 @@ import { put } from '../../../src/client/client.js';
 import { KeyIndex } from '../../../src/mvcc/index/key-index.js';
 import { Http1Exchange } from '../../../src/rpc/http/http1-exchange.js';
 import { LeaseKeeper } from '../../../src/server/leases/lease-keeper.js';
+import { LeaseRequests } from '../../../src/server/leases/lease-requests.js';
 import { shapeLinks } from '../../../src/sim/suites/failover-simulation.js';
 import { times } from '../client-scenario.js';
 
@@ -83,6 +84,28 @@ for (const hasBatches of [true, false]) {
       }
     }));
 }
+
+test('each renewal of a batch gets its own result, in whichever order the leader decides', (t) =>
+  throughFollower(async (cluster, client) => {
+    // Every fifth lease does not exist.
+    const ttls = Array.from({ length: 30 }, (_, i) => (i % 5 === 2 ? 0 : 100 + i));
+    await times(
+      30,
+      (i) => ttls[i] && client.rpc.lease.leaseGrant({ id: BigInt(i + 1), ttl: ttls[i] }),
+    );
+    for (const member of cluster.members) shapeLinks(cluster, member, { delayUs: 25_000 });
+    const { ask } = LeaseRequests.prototype;
+    const { timers } = cluster.newHost('delays');
+    t.mock.method(LeaseRequests.prototype, 'ask', function (asked, done) {
+      const later = (result) => timers.after(10 * Number(asked.id % 3n), () => done(result));
+      return ask.call(this, asked, asked.isBatched ? later : done);
+    });
+    const { mock } = t.mock.method(Http1Exchange.prototype, 'readBody');
+    assert.deepEqual(await times(30, (i) => renew(client, BigInt(i + 1))), ttls);
+    assert.ok(
+      mock.calls.some((call) => call.this.header('x-etcd-ts-leases')?.split(',').length > 10),
+    );
+  }));
 
 for (const [hasBatches, waitMsMax] of [
   [true, 100],

@@ -45,6 +45,38 @@ scenario('a pause does not count towards the request timeout', 3, async (cluster
   assert.equal((await rpc.kv.range({ key: 'k' })).kvs[0].version, 1);
 });
 
+scenario('increments that wait behind a swap outlast a pause', 3, async (cluster) => {
+  const follower = cluster.follower();
+  const { kv } = cluster.newClient('patient', { endpoints: follower.endpoint, timeoutMs: 30_000 });
+  await kv.get('n');
+  cluster.cutOff(follower.name, 8300);
+  const calls = [];
+  for (const delta of [1, 10, 100]) {
+    calls.push(kv.increment('n', delta));
+    await cluster.sleep(20);
+  }
+  cluster.inject(follower, 'frozen', 8000);
+  assert.deepEqual((await Promise.all(calls)).map(Number), [1, 11, 111]);
+});
+
+scenario(
+  'leases from before and after a pause of the leader last their TTL',
+  1,
+  async (cluster, client) => {
+    const before = await client.grantLease(10);
+    cluster.inject(cluster.leader(), 'frozen', 30_000);
+    await cluster.sleep(30_200);
+    const leases = [before, await client.grantLease(5)];
+    const secondsLeft = () =>
+      times(2, async (i) => (await client.rpc.lease.leaseTimeToLive({ id: leases[i].id })).ttl);
+    assert.deepEqual(await secondsLeft(), [9, 4]);
+    await cluster.sleep(6000);
+    assert.deepEqual(await client.listLeases(), [before.id]);
+    await cluster.sleep(5000);
+    assert.deepEqual(await client.listLeases(), []);
+  },
+);
+
 for (const [name, port, before] of [
   ['a new connection', CLIENT_PORT, ''],
   ["a peer's incomplete request", PEER_PORT, 'GET /version HTTP/1.1\r\n'],

@@ -93,6 +93,7 @@ function proposalsTo(taken: (data: Uint8Array) => void): Proposals {
   const proposals = new Proposals({
     ids: new RequestIds(0xa1d0975d607c310cn, 1),
     nowUs: () => 0,
+    running: { at: (nowUs) => nowUs },
     timeoutMs: 1000,
     requestBytesMax: 1_572_864,
     revokesFirst: false,
