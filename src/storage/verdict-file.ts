@@ -2,8 +2,8 @@
 //
 // The file is plain text in member/, which Go etcd never lists. Its existence is the verdict: an
 // empty or damaged file also refuses the start. A member cannot know that its peer was the right
-// side, so the operator can lift the verdict by deleting the file. A verdict of damage starts with
-// the damaged part. It ends when the files contradict it, with a repair or with `etcdutl accept-damage`.
+// side, so the operator can lift the verdict by deleting the file. The text starts with its kind, or
+// the damaged part. Damage ends when the files contradict it, with a repair or with `etcdutl accept-damage`.
 
 import { Refusal } from '../base/refusal.js';
 import { type Disk, DiskError } from '../host/host.js';
@@ -13,8 +13,12 @@ import { readSmallFile, replaceSmallFile, writeMarkerFile } from './small-file.j
 
 type Paths = Pick<DataDirPaths, 'memberDir'>;
 
-/** A verdict with this advice does not refuse a start that follows it. Stored files have the text, so it must not change. */
-export const FORCE_ENDS_VERDICT = 'start this copy with --force-new-cluster';
+/** --force-new-cluster ends the verdict on a `copy`, which may be of a member that still runs. */
+export type VerdictKind = 'unsafe' | 'copy';
+
+const KIND_PREFIX = /^(unsafe|copy): /;
+/** Release 0.7.0 stored no kind, and wrote this into each verdict on a copy. */
+const COPY_OF_0_7_0 = 'start this copy with --force-new-cluster';
 
 /** Why the member must not start, or undefined if it may. Changes nothing. Throws DiskError. */
 export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
@@ -23,15 +27,28 @@ export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
   const damage = readDamageVerdict(disk, paths);
   if (damage !== undefined) return `${damage.detail}; an earlier run recorded this in ${path}`;
   const reason =
-    readReason(disk, path) || 'its data does not match that of its cluster; replace this member';
+    readReason(disk, path).replace(KIND_PREFIX, '') ||
+    'its data does not match that of its cluster; replace this member';
   return `this member stopped itself in an earlier run: ${reason}. ${override(path)}`;
 }
 
+/** Whether the existing verdict is of the kind `copy`. Throws DiskError. */
+export function isCopyVerdict(disk: Disk, paths: Paths): boolean {
+  const text = readReason(disk, verdictPath(paths));
+  const kind = KIND_PREFIX.exec(text)?.[1];
+  return kind === undefined ? text.includes(COPY_OF_0_7_0) : kind === 'copy';
+}
+
 /** Stores `reason` durably, and returns the error to stop with. `reason` includes the remedy. */
-export function storeVerdict(disk: Disk, paths: Paths, reason: string): Error {
+export function storeVerdict(
+  disk: Disk,
+  paths: Paths,
+  reason: string,
+  kind: VerdictKind = 'unsafe',
+): Error {
   const path = verdictPath(paths);
   try {
-    writeMarkerFile(disk, path, `${reason}\n`);
+    writeMarkerFile(disk, path, `${kind}: ${reason}\n`);
     return new Refusal(`${reason}. ${override(path)}`);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;

@@ -98,7 +98,8 @@ async function recordForeignVerdict(recording) {
 
 async function verdictOf(member) {
   await member.ended(EXIT_TIMEOUT_MS);
-  return readFileSync(join(member.dataDir, 'member', 'start-refused'), 'utf8').trim();
+  const text = readFileSync(join(member.dataDir, 'member', 'start-refused'), 'utf8');
+  return text.replace(/^unsafe: /, '').trim();
 }
 
 async function recordRepair(recording, stage, kill) {

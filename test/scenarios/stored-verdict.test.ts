@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DiskError } from '../../src/host/host.js';
 import { connectNobody } from '../../src/sim/world/no-peers.js';
+import { writeMarkerFile } from '../../src/storage/small-file.js';
 import { MessageType, newMessage } from '../../src/wire/gen/raftpb.js';
 import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
@@ -68,3 +69,26 @@ test('a member that has lost acknowledged entries does not restart to vote witho
   member.start();
   assert.match(member.refusal, /lacks entries that it acknowledged.*member join/);
 });
+
+const ADVICE = 'run etcdutl recover on it, or start this copy with --force-new-cluster.';
+for (const [name, text, starts] of [
+  ['on a copy, in any wording', 'copy: some reason', true],
+  ['of 0.7.0 on a copy', ADVICE, true],
+  ['of another kind that quotes the advice', `unsafe: ${ADVICE}`, false],
+  ['of 0.7.0 on another history', 'another history', false],
+]) {
+  test(`--force-new-cluster ${starts ? 'ends' : 'keeps'} a verdict ${name}`, () => {
+    const options = {};
+    const member = new MemberOnVirtualTime(options);
+    member.start();
+    member.put('a', 'kept');
+    member.stop();
+    writeMarkerFile(member.disk, VERDICT, text);
+    member.start();
+    assert.match(member.refusal, /in an earlier run: (?!copy|unsafe)/);
+    options.forceNewCluster = true;
+    member.start();
+    if (starts) assert.equal(member.get('a'), 'kept');
+    assert.equal(member.disk.stat(VERDICT) === undefined, starts);
+  });
+}

@@ -5,7 +5,6 @@
 
 import { CA_UNIT } from '../../base/certs-dir.js';
 import type { Logger } from '../../base/log.js';
-import { systemWords } from '../../base/system-words.js';
 import type { Host } from '../../host/host.js';
 import { type CaRevocations, isForeignCrl, parseRevoked, type Revoked } from './revocation.js';
 import { WatchedFile } from './tls-files.js';
@@ -57,7 +56,7 @@ export class CrlFile {
   /** The same object while the file is unchanged. A string is the error of the first version. */
   read(): Revoked | string {
     const read = this.file.read();
-    const isAbsent = typeof read === 'string' && read.endsWith(systemWords('ENOENT', ''));
+    const isAbsent = typeof read === 'string' && this.file.isAbsent;
     const listed = this.isInCertsDir && isAbsent ? NONE : read;
     if (listed !== this.listed) {
       this.listed = listed;

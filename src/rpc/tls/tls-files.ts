@@ -101,6 +101,8 @@ export function readAuthorities(disk: Disk, path: string): FileText | string {
 
 /** A file that is read only when its metadata has changed, and parsed only when its text has. */
 export class WatchedFile<Parsed extends object> {
+  /** Whether the last `read` found no such file. */
+  isAbsent = false;
   private readonly host: Pick<Host, 'disk' | 'clock'>;
   private readonly path: string;
   private readonly parse: (text: string) => Parsed | string;
@@ -132,8 +134,11 @@ export class WatchedFile<Parsed extends object> {
   }
 
   private version(): string | undefined {
+    this.isAbsent = false;
     try {
-      return this.host.disk.stat(this.path)?.version;
+      const stat = this.host.disk.stat(this.path);
+      this.isAbsent = stat === undefined;
+      return stat?.version;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return undefined;

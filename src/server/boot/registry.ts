@@ -55,7 +55,7 @@ export function openConnection(
     const endpoint = parseEndpoint(text, tls);
     if (endpoint === undefined) return `invalid endpoint: ${JSON.stringify(text)}`;
     const error = endpoint.tls && host.network.tlsComplaint(endpoint.tls);
-    if (options.tls && error?.includes('private key')) return namingPair(error, options.tls);
+    if (options.tls && error !== undefined) return namingPair(error, options.tls);
     endpoints.push(endpoint);
   }
   return new Connection({

@@ -23,7 +23,7 @@ import {
 } from '../../storage/log-reach.js';
 import {
   checkVerdict,
-  FORCE_ENDS_VERDICT,
+  isCopyVerdict,
   readDamageVerdict,
   verdictPath,
 } from '../../storage/verdict-file.js';
@@ -177,7 +177,7 @@ class Reading implements Examination {
     const evidence = checkVerdict(host.disk, paths);
     if (evidence === undefined) return true;
     const file = verdictPath(paths);
-    if (this.ports.forceNewCluster && evidence.includes(FORCE_ENDS_VERDICT)) {
+    if (this.ports.forceNewCluster && isCopyVerdict(host.disk, paths)) {
       this.findings.push({ kind: 'forced-copy', file, evidence });
       return true;
     }

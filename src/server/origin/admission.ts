@@ -9,7 +9,7 @@ import { isAtStoredAddress } from '../../cluster/own-peer-urls.js';
 import type { GreetingSource } from '../../peer/ports.js';
 import type { History } from '../../storage/bolt/history-stamp.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
-import { storeVerdict } from '../../storage/verdict-file.js';
+import { storeVerdict, type VerdictKind } from '../../storage/verdict-file.js';
 import { type Message, MessageType } from '../../wire/gen/raftpb.js';
 import { conflictOf } from './comparison.js';
 import { hasCommittedMore, isUnheard, mayHaveNewerData } from './election-rules.js';
@@ -224,12 +224,12 @@ export class Admission {
     const stored = this.local.membership.local()?.peerUrls;
     if (stored === undefined || isAtStoredAddress(options, stored))
       this.stopMember(texts.lostEntriesText(loss));
-    else this.stopMember(texts.outdatedCopyText(loss, stored));
+    else this.stopMember(texts.outdatedCopyText(loss, stored), 'copy');
   }
 
   /** The verdict keeps a restart from serving or voting again. */
-  private stopMember(reason: string): void {
+  private stopMember(reason: string, kind?: VerdictKind): void {
     const { host, paths, onFatal } = this.ports;
-    onFatal(storeVerdict(host.disk, paths, reason));
+    onFatal(storeVerdict(host.disk, paths, reason, kind));
   }
 }

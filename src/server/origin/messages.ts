@@ -1,7 +1,6 @@
 // What members of different histories say to the operator.
 
 import { HISTORIES_SECTION, JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
-import { FORCE_ENDS_VERDICT } from '../../storage/verdict-file.js';
 
 const CHOICE = `Run etcdctl doctor with the endpoints of all members, or ${HISTORIES_SECTION}`;
 
@@ -43,7 +42,7 @@ export function lostEntriesText(loss: Loss): string {
 export function outdatedCopyText(loss: Loss, storedUrls: readonly string[]): string {
   return (
     `${outOfRangeText(loss)} This data directory lacks entries that the member at ${storedUrls.join()} acknowledged to leader ${loss.leader}, ` +
-    `so it may be a copy. Leave that cluster running. To make a separate cluster of a copy, run etcdutl recover on it, or ${FORCE_ENDS_VERDICT}. ` +
+    `so it may be a copy. Leave that cluster running. To make a separate cluster of a copy, run etcdutl recover on it, or start this copy with --force-new-cluster. ` +
     `If that member has moved here, ${JOIN_ADVICE}, with --name and --peer-urls`
   );
 }
