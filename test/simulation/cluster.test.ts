@@ -6,9 +6,7 @@ import { test } from 'node:test';
 import type { Booted } from '../../src/server/boot/boot.js';
 import { simulateCluster } from '../../src/sim/suites/cluster-simulation.js';
 import { MessageType } from '../../src/wire/gen/raftpb.js';
-import type { Sabotage } from '../../src/sim/simulated-member.js';
-
-const SEEDS_MAX = 8;
+import { assertDetected } from '../harness/virtual/detection.js';
 
 test('a seed of several members counts, and does the same when it runs again', () => {
   const seed = 1;
@@ -18,14 +16,6 @@ test('a seed of several members counts, and does the same when it runs again', (
   assert.ok(result.virtualSeconds >= 60 && result.operations >= 500 && result.faults >= 10);
   assert.deepEqual(simulateCluster({ seed }), result);
 });
-
-function failureOf(sabotage: Sabotage): string {
-  for (let seed = 1; seed <= SEEDS_MAX; seed++) {
-    const { failure } = simulateCluster({ seed, sabotage });
-    if (failure !== undefined) return failure;
-  }
-  return 'none found';
-}
 
 test('members that talk as real ones do agree as well, and each time alike', () => {
   const result = simulateCluster({ seed: 4, seam: 'bytes' });
@@ -38,7 +28,7 @@ test('a log that forgets terms and votes', () => {
     const append = wal.append.bind(wal);
     wal.append = (write, durable) => append({ ...write, hardState: undefined }, durable);
   };
-  assert.match(failureOf({ booted }), /^rule 1: m\d tells a vote/);
+  assertDetected(simulateCluster, { sabotage: { booted } }, /^rule 1: m\d tells a vote/);
 });
 
 test('an entry that changes on its way to a follower', () => {
@@ -53,5 +43,5 @@ test('an entry that changes on its way to a follower', () => {
       return step(message.type === MessageType.app ? { ...message, entries } : message);
     };
   };
-  assert.match(failureOf({ booted }), /^(log matching|committed entry)/);
+  assertDetected(simulateCluster, { sabotage: { booted } }, /^(log matching|committed entry)/);
 });

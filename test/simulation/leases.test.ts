@@ -11,8 +11,8 @@ import {
 } from '../../src/sim/checkers/lease-checker.js';
 import { simulateClusterLeases } from '../../src/sim/suites/cluster-leases.js';
 import { simulateLeases } from '../../src/sim/suites/lease-simulation.js';
+import { assertDetected } from '../harness/virtual/detection.js';
 
-const SEEDS_MAX = 8;
 /** A seed whose leases are long, and written down. */
 const LONG_SEED = 20;
 
@@ -32,12 +32,12 @@ test('leases keep their time while leaders are killed, cut off and replaced', ()
   assert.deepEqual(simulateClusterLeases({ seed: 24 }), result);
 });
 
-function failureOf(host: (real: Host) => Host, simulate = simulateLeases): string {
-  for (let seed = 1; seed <= SEEDS_MAX; seed++) {
-    const { failure } = simulate({ seed, sabotage: { host } });
-    if (failure !== undefined) return failure;
-  }
-  return 'none found';
+function assertFound(
+  expected: RegExp,
+  host: (real: Host) => Host,
+  simulate = simulateLeases,
+): void {
+  assertDetected(simulate, { sabotage: { host } }, expected);
 }
 
 function withClock(real: Host, clock: Partial<Clock>): Host {
@@ -49,30 +49,29 @@ function withClock(real: Host, clock: Partial<Clock>): Host {
 }
 
 test('a clock that runs fast ends leases early', () => {
-  const found = failureOf((real) =>
+  assertFound(/: early$/, (real) =>
     withClock(real, { monotonicUs: () => real.clock.monotonicUs() * 1.2 }),
   );
-  assert.match(found, /: early$/);
 });
 
 test('leaders whose clocks run fast end leases early', () => {
-  const found = failureOf(
+  assertFound(
+    /: early$/,
     (real) => withClock(real, { monotonicUs: () => real.clock.monotonicUs() * 1.3 }),
     simulateClusterLeases,
   );
-  assert.match(found, /: early$/);
 });
 
 test('a clock that runs slowly ends them late', () => {
-  const found = failureOf((real) =>
+  assertFound(/: late$|is still there$/, (real) =>
     withClock(real, { monotonicUs: () => real.clock.monotonicUs() * 0.8 }),
   );
-  assert.match(found, /: late$|is still there$/);
 });
 
 test('a member that measures by the wall clock is found when that is set', () => {
-  const found = failureOf((real) => withClock(real, { monotonicUs: () => real.clock.wallUs() }));
-  assert.match(found, /: early$|: late$|is still there$/);
+  assertFound(/: early$|: late$|is still there$/, (real) =>
+    withClock(real, { monotonicUs: () => real.clock.wallUs() }),
+  );
 });
 
 const S = 1_000_000;

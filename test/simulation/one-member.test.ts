@@ -6,15 +6,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Disk, DiskFile, Host } from '../../src/host/host.js';
 import type { Booted } from '../../src/server/boot/boot.js';
+import { DISK_BLOCK_BYTES } from '../../src/base/limits.js';
+import type { SimHost } from '../../src/sim/world/sim-host.js';
 import type { SimDrive } from '../../src/sim/world/sim-drive.js';
 import type { Sabotage, Seam } from '../../src/sim/simulated-member.js';
 import { simulate } from '../../src/sim/simulation.js';
+import { SEED } from '../harness/run-settings.js';
+import { assertDetected } from '../harness/virtual/detection.js';
 
-const SEEDS_MAX = 8;
+/** The simulator turns half of them into a power loss, which empties the page cache. */
+const SCRIPTED_KILLS = 30;
 
 for (const seam of ['direct', 'network'] as const) {
   test(`a seed counts, and does the same when it runs again (${seam})`, () => {
-    const seed = 11;
+    const seed = SEED;
     const result = simulate({ seed, seam });
     assert.equal(result.failure, undefined);
     assert.ok(result.virtualSeconds >= 60 && result.operations >= 500 && result.faults >= 10);
@@ -22,22 +27,8 @@ for (const seam of ['direct', 'network'] as const) {
   });
 }
 
-/** The first failure that the sabotage leads to. */
-function failureOf(sabotage: Sabotage, seam: Seam = 'direct'): string {
-  return failuresOf(sabotage, seam).next().value ?? 'none found';
-}
-
-/** One failure a seed, for those seeds in which the sabotage does harm. */
-function* failuresOf(
-  sabotage: Sabotage,
-  seam: Seam = 'direct',
-  from = 1,
-  count = SEEDS_MAX,
-): Generator<string, undefined> {
-  for (let seed = from; seed < from + count; seed++) {
-    const { failure } = simulate({ seed, seam, sabotage });
-    if (failure !== undefined) yield failure;
-  }
+function assertFound(sabotage: Sabotage, expected: RegExp, seam: Seam = 'direct'): void {
+  assertDetected(simulate, { sabotage, seam }, expected);
 }
 
 /** Every file that is opened may be tampered with. */
@@ -73,14 +64,7 @@ test('a disk that lies about durable writes of the log', () => {
     const open: Disk['open'] = (path, options) => disk.open(path, { ...options, dsync: false });
     return { ...real, disk: replaced(disk, { open }) };
   };
-  // What a power loss takes may leave a hole in the log instead of a short one. Then the member
-  // refuses it at its next start, before the checker can count what is missing.
-  const hole = /^it does not start: wal: .* durable records are lost/;
-  for (const seam of ['direct', 'network'] as const) {
-    const short = [...failuresOf({ host }, seam)].filter((failure) => !hole.test(failure));
-    assert.ok(short.length > 0, 'every lie left a hole');
-    for (const failure of short) assert.match(failure, /^rule 3/);
-  }
+  for (const seam of ['direct', 'network'] as const) assertFound({ host }, /^rule 3/, seam);
 });
 
 test('a disk that lies about syncs of the database', () => {
@@ -88,7 +72,7 @@ test('a disk that lies about syncs of the database', () => {
     withFiles(real, (file, path) => {
       if (path.endsWith('/db')) lieAboutSync(real, file);
     });
-  assert.match(failureOf({ host }), /^(rule 4|the database is corrupt|it does not start)/);
+  assertFound({ host }, /^(rule 4|the database is corrupt|it does not start)/);
 });
 
 test('a snapshot file that is not synced', () => {
@@ -96,16 +80,36 @@ test('a snapshot file that is not synced', () => {
     withFiles(real, (file, path) => {
       if (path.includes('.snap')) lieAboutSync(real, file);
     });
-  assert.match(failureOf({ host }), /^rule 5/);
+  assertFound({ host }, /^rule 5/);
 });
 
 test('a start that trusts what a killed process left in the page cache', () => {
-  const host = (real: Host): Host =>
+  let kills = 0;
+  // Lives end within a write of several blocks, because the next write repeats the log's last block.
+  const killing = (real: SimHost): Host =>
     withFiles(real, (file, path) => {
+      if (!path.endsWith('.wal')) return;
+      const writeAt = file.writeAt.bind(file);
+      file.writeAt = (bytes, position, done) => {
+        const isLong = bytes.findLastIndex((byte) => byte !== 0) >= DISK_BLOCK_BYTES;
+        if (!isLong || kills === SCRIPTED_KILLS) return writeAt(bytes, position, done);
+        kills++;
+        real.disk.open(path, { mode: 'read-write' }).writeNow(bytes, position);
+        real.crash();
+      };
+    });
+  const failureWith = (host): string | undefined => {
+    kills = 0;
+    const { failure } = simulate({ seed: SEED, seam: 'direct', sabotage: { host } });
+    assert.ok(kills > 0, 'no write was interrupted');
+    return failure;
+  };
+  const trusting = (real: SimHost): Host =>
+    withFiles(killing(real), (file, path) => {
       if (path.endsWith('.wal')) file.syncNow = () => undefined;
     });
-  // Few seeds do harm, because the next write repeats the log's last block and so makes it durable.
-  assert.match(failuresOf({ host }, 'direct', 330, 200).next().value ?? 'none found', /^rule 3/);
+  assert.equal(failureWith(killing), undefined);
+  assert.match(failureWith(trusting), /^rule 3/);
 });
 
 test('a log that acknowledges before it has written', () => {
@@ -121,7 +125,7 @@ test('a log that acknowledges before it has written', () => {
       timers?.endOfTurn(durable);
     };
   };
-  assert.match(failureOf({ host, booted }), /^rule 3/);
+  assertFound({ host, booted }, /^rule 3/);
 });
 
 test('a durable record that is gone after a power loss', () => {
@@ -137,7 +141,7 @@ test('a durable record that is gone after a power loss', () => {
     const sector = Math.floor(last / 512) * 512;
     if (sector > 512) inode.overwriteEverywhere(new Uint8Array(512), sector);
   };
-  assert.match(failureOf({ drive }), /^(rule|it does not start|revision|a read|nobody)/);
+  assertFound({ drive }, /^(rule|it does not start|revision|a read|nobody)/);
 });
 
 test('a page of the database that is damaged at rest', () => {
@@ -147,7 +151,7 @@ test('a page of the database that is damaged at rest', () => {
       inode.overwriteEverywhere(new Uint8Array(32).fill(0xff), 5 * 4096);
     }
   };
-  assert.match(failureOf({ drive }), /^(the database is corrupt|it does not start|rule 4)/);
+  assertFound({ drive }, /^(the database is corrupt|it does not start|rule 4)/);
 });
 
 test('a read that shows what was', () => {
@@ -159,7 +163,7 @@ test('a read that shows what was', () => {
     old.set(path, given);
     return ++reads % 50 === 0 && before !== undefined ? before : given;
   };
-  assert.match(failureOf({ answer }), /^(a read|an answer)/);
+  assertFound({ answer }, /^(a read|an answer)/);
 });
 
 test('a consistent index that lags behind its change', () => {
@@ -169,11 +173,7 @@ test('a consistent index that lags behind its change', () => {
       if (index % 3 !== 0) set(index, term);
     };
   };
-  const failures = failuresOf({ booted });
-  let failure = failures.next().value;
-  // In some seeds, the auth model is the first to see an entry that is applied twice.
-  while (/^the users or alarms/.test(failure)) failure = failures.next().value;
-  assert.match(failure ?? 'none found', /^(rule 4|a snapshot names an index)/);
+  assertFound({ booted }, /^(rule 4|a snapshot names an index)/);
 });
 
 test('a change that never reaches the database', () => {
@@ -186,11 +186,7 @@ test('a change that never reaches the database', () => {
   // Whoever comes first: a start, a reader, or a watcher who is told what is left.
   const says =
     /^(rule 4|a hash|a read|it stopped itself: .* the record of key .* is missing|watcher \d: behind)/;
-  // In some seeds the member's own boot check comes first, which says nothing about the checkers.
-  const failures = failuresOf({ booted });
-  let failure = failures.next().value;
-  while (/^it does not start: .* are missing$/.test(failure)) failure = failures.next().value;
-  assert.match(failure ?? 'none found', says);
+  assertFound({ booted }, says);
 });
 
 test('a compaction that takes too much', () => {
@@ -201,12 +197,8 @@ test('a compaction that takes too much', () => {
       if (main % 5 === 0) remove(main + 1, 0, false);
     };
   };
-  const failures = failuresOf({ booted });
-  let failure = failures.next().value;
-  // In some seeds, the comparison of a loaded checkpoint is the first to miss a record.
-  while (/^checkpoint: /.test(failure)) failure = failures.next().value;
-  assert.match(
-    failure ?? 'none found',
+  assertFound(
+    { booted },
     /^(a hash|a read|it stopped itself: .* the record of key .* is missing|rule 4)/,
   );
 });
@@ -221,5 +213,5 @@ test('a transaction that answers the wrong branch', () => {
     bytes[at + 1] = 0;
     return { ...given, bytes };
   };
-  assert.match(failureOf({ answer }), /^(a write answers|a read)/);
+  assertFound({ answer }, /^(a write answers|a read)/);
 });

@@ -11,9 +11,10 @@ import { countFrom, SEED } from '../run-settings.js';
 
 const FIRST = Number(process.env.FUZZ_FIRST ?? 0);
 assert.ok(Number.isInteger(FIRST) && FIRST >= 0, 'FUZZ_FIRST must be the index of an input');
-const INPUTS = countFrom('FUZZ_INPUTS', 15_000, { deep: 200_000 });
-/** Below this the share of inputs that pass says nothing. */
-const INPUTS_JUDGED = 1000;
+const INPUTS_DEFAULT = 15_000;
+const INPUTS = countFrom('FUZZ_INPUTS', INPUTS_DEFAULT, { deep: 200_000 });
+/** The share of inputs that pass says nothing in a shortened run, such as the repetition of one input. */
+const IS_SHORTENED = INPUTS < INPUTS_DEFAULT;
 const SHARE_MIN = 0.3;
 
 /**
@@ -57,7 +58,7 @@ function* inputsOf(name: string, count: number): Generator<[Prng, number]> {
 function report({ name, passing, passed, count }): void {
   const share = ((100 * passed) / count).toFixed(1);
   console.log(`${name}: ran ${count} of ${count} inputs, ${share} % ${passing}`);
-  assert.ok(count < INPUTS_JUDGED || passed >= SHARE_MIN * count, `only ${share} % ${passing}`);
+  assert.ok(IS_SHORTENED || passed >= SHARE_MIN * count, `only ${share} % ${passing}`);
 }
 
 const ODD_BYTES = [0x00, 0x01, 0x07, 0x08, 0x0a, 0x12, 0x22, 0x7f, 0x80, 0xfe, 0xff];
