@@ -9,6 +9,8 @@ import { ROOT, runSuite } from './suites.mjs';
 const FOLDER = join(ROOT, '.nodes', 'node_modules');
 /** The LTS that the executables embed. Node 26 would need libatomic, which many systems lack. */
 export const RELEASE_VERSION = '24.24.0';
+/** The oldest that `engines` in package.json allows. */
+export const OLDEST_VERSION = '20.19.0';
 export const VERSIONS = ['22.24.0', RELEASE_VERSION, '26.15.1'];
 
 const PLATFORM = `${process.platform}-${process.arch}`;

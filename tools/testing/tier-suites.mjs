@@ -6,7 +6,7 @@ import { SIMULATIONS } from '../../dist/src/sim/catalog.js';
 import { SEED } from '../../dist/test/harness/run-settings.js';
 import { ROOT, SOURCE_FOLDERS } from '../build/install.mjs';
 import { sourceOf } from './command-line.mjs';
-import { binOf, RELEASE_VERSION, VERSIONS } from './nodes.mjs';
+import { binOf, OLDEST_VERSION, RELEASE_VERSION, VERSIONS } from './nodes.mjs';
 import { testArguments, testFiles, together } from './suites.mjs';
 import { isIn, tierOf } from './tiers.mjs';
 
@@ -70,7 +70,7 @@ export const SUITES_OF_TIER = {
     goPrograms(),
     ...simulations(1),
     ...filesOf('slow').map(longTest),
-    ...startTests().map((suite) => onNode(RELEASE_VERSION, suite)),
+    ...startTests().map((suite) => onNode(OLDEST_VERSION, suite)),
   ],
   ecosystem: () => [goPrograms('--ecosystem'), ...filesOf('ecosystem').map(longTest)],
   deep: () => [
@@ -78,7 +78,9 @@ export const SUITES_OF_TIER = {
     mutants(),
     ...simulations(DEEP_SEEDS_FACTOR),
     ...ALL_FILES.filter((file) => tierOf(file) === 'deep' || hasDeepCounts(file)).map(longTest),
-    ...VERSIONS.flatMap((version) => testsOfEachNode().map((suite) => onNode(version, suite))),
+    ...[OLDEST_VERSION, ...VERSIONS].flatMap((version) =>
+      testsOfEachNode().map((suite) => onNode(version, suite)),
+    ),
   ],
 };
 
@@ -116,12 +118,10 @@ function test(file) {
   };
 }
 
-/** A test on virtual time has the same result on every Node.js, and is a third faster on this one. */
+/** On the version that the executables and the image ship. */
 function longTest(file) {
   const suite = test(file);
-  const dependsOnNode = suite.isRealTime || isIn(file, 'src/host', 'test/contract', 'test/interop');
-  if (dependsOnNode && !isIn(file, 'test/drill')) return suite;
-  return { ...suite, nodeVersion: RELEASE_VERSION };
+  return { ...onNode(RELEASE_VERSION, suite), name: suite.name };
 }
 
 /** The tests of a module share a process, because starting one takes longer than most of them. */

@@ -43,9 +43,17 @@ test('the slow tier has every simulation and sweep, and some of each other kind'
     'test/interop/etcd/cluster.',
     'test/interop/etcd/files/files.',
     'test/interop/package/package.',
-    ' on Node 24.',
+    ' on Node 20.',
   ].filter((kind) => !names.some((name) => name.includes(kind)));
   assert.deepEqual(missing, []);
+});
+
+test('the slow tier and the programs that it starts run on the Node.js of the release', () => {
+  for (const { name, files, nodeVersion, env } of suites.slow) {
+    if (files === undefined) continue;
+    assert.match(nodeVersion, name.includes(' on Node ') ? /^20\./ : /^24\./, name);
+    assert.ok(env.PATH.split(':')[0].includes(nodeVersion), name);
+  }
 });
 
 test('the deep tier repeats the files that have larger counts', () => {

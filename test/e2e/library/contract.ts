@@ -13,6 +13,7 @@ import { CORE_CALLS, CORE_HANDLES, GRPC_CALLS, GRPC_HANDLES, WEB_CALLS } from '.
 type Transport = 'network' | 'in-process' | 'web';
 
 const PASSWORD = 'the-password';
+const PRINTED_DEPTH = 14;
 const OVERWRITTEN = '#';
 /** With this many, a quadratic method exceeds `REQUESTS_MAX`. */
 const CONCURRENT_CALLS = 30;
@@ -124,11 +125,25 @@ function assertOwnBytes(result): void {
   }
 }
 
-function assertNoPassword(value): void {
-  assert.ok(
-    !inspect(value, { depth: 14, customInspect: false }).includes(PASSWORD),
-    'it prints the password',
-  );
+/**
+ * Visits each object once. `inspect` prints it once for each path, and on Node.js 24 every timer leads to
+ * the test runner's whole tree through its async context.
+ */
+function assertNoPassword(root): void {
+  const depths = new Map([[root, 0]]);
+  for (const [value, depth] of depths) {
+    const text = value instanceof Error || value instanceof Promise ? inspect(value) : value;
+    assert.ok(typeof text !== 'string' || !text.includes(PASSWORD), 'it prints the password');
+    if (depth > PRINTED_DEPTH) continue;
+    for (const part of printedParts(value)) if (!depths.has(part)) depths.set(part, depth + 1);
+  }
+}
+
+function printedParts(value): unknown[] {
+  if (Object(value) !== value || ArrayBuffer.isView(value)) return [];
+  const items = value instanceof Map || value instanceof Set ? [...value.entries()].flat() : [];
+  const fields = Reflect.ownKeys(value).map((key) => Object.getOwnPropertyDescriptor(value, key));
+  return [...items, ...fields.filter((field) => field.enumerable).map((field) => field.value)];
 }
 
 async function checkOwnership(rig: Rig, row): Promise<void> {
