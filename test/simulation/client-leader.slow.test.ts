@@ -1,7 +1,6 @@
 // `election.runWhileLeader`, and observers that see vacancies.
 
 import assert from 'node:assert/strict';
-import { mock } from 'node:test';
 import { Code } from '../../src/base/errors.js';
 import { EtcdError } from '../../src/client/client.js';
 import { scenario, startProxy, times } from './client-scenario.js';
@@ -100,18 +99,14 @@ scenario('it rejects with an error of the work, or a permanent one', 1, async (c
 });
 
 scenario('without onRetry, it warns of a repeated error', 1, async (cluster, client) => {
-  const warn = mock.method(process, 'emitWarning', () => {});
   let runs = 0;
   const work = (leadership) =>
     runs++ === 0 ? leadership.resign() : client.kv.put('k', 'v', { lease: 42n });
   const done = client.election('e').runWhileLeader('value', work);
-  await cluster.until(() => runs === 4);
+  const warnings = await warningsOf(() => cluster.until(() => runs === 4));
   client.close();
   await done;
-  const messages = warn.mock.calls.map((call) => call.arguments[0]);
-  warn.mock.restore();
-  assert.equal(messages.length, 1);
-  assert.match(messages[0], /runWhileLeader.*requested lease not found/);
+  assert.match(warnings, /^.*runWhileLeader.*requested lease not found$/);
 });
 
 scenario('runs of two clients of one process do not overlap', 1, async (cluster, other) => {
@@ -136,9 +131,11 @@ scenario('runs of two clients of one process do not overlap', 1, async (cluster,
 });
 
 async function warningsOf(action) {
-  const warn = mock.method(process, 'emitWarning', () => {});
-  await action().finally(() => warn.mock.restore());
-  return warn.mock.calls.map((call) => call.arguments[0]).join('\n');
+  const { emitWarning } = process;
+  const messages = [];
+  process.emitWarning = (message) => messages.push(message);
+  await action().finally(() => Object.assign(process, { emitWarning }));
+  return messages.join('\n');
 }
 
 async function compact(client) {

@@ -164,3 +164,15 @@ test('if all connections are silent, the next call replaces them together', () =
     '5250 greet, 5250 greet, 5360 drain a, 5360 move, 5360 drain b, 5360 move',
   );
 });
+
+test('a closed detector probes nothing, whether it was idle or not', () => {
+  for (const closeMs of [300, 60_000]) {
+    const { time, silence, a } = setUp();
+    time.advance(closeMs);
+    const { readCount } = a;
+    silence.close();
+    silence.onCall(a);
+    time.advance(5000);
+    assert.equal(a.readCount, readCount);
+  }
+});
