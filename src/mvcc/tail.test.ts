@@ -9,6 +9,7 @@ import { concatBytes, sizeOf } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
 import { newRangeRequest } from '../wire/gen/etcdserverpb.js';
 import { encodeTxnResponse, encodeWithTail } from './response.js';
+import { Tail } from './tail.js';
 
 const KEYS = 1500;
 const HEAD_BYTES = 200_000;
@@ -211,4 +212,59 @@ test("a transaction's deletes have the same bytes with tails, also if a compacti
     }),
   );
   assert.ok(Buffer.concat(chunks).equals(whole));
+});
+
+/** A tail of 80 short parts, which make 20 pages. Each page takes 1 ms. */
+function urgentTail() {
+  const { time } = new MvccWorld(boltBackends());
+  const state = { mayBuffer: false, pages: [], events: [] };
+  const pages = {
+    isBrief: true,
+    tailBytes: 16_384,
+    beginPage: (_bytesMax, buffers) => assert.equal(buffers, undefined),
+    run: () => 'done',
+    page: () => [new Uint8Array(16_384)],
+  };
+  const tail = new Tail(new Array(80).fill({ pages }), {
+    timers: time,
+    read: (work, done) => time.after(1, () => work.run() === 'done' && done()),
+    isUrgent: () => true,
+    mayBuffer: () => state.mayBuffer,
+    onAborted: (leftBytes) => state.events.push(`${leftBytes / 65_536} pages left`),
+    release: () => state.events.push('released'),
+  });
+  const attach = () =>
+    tail.attach(
+      (page) => state.pages.push(page.length) < 0,
+      () => state.events.push('aborted'),
+    );
+  return { time, tail, state, attach };
+}
+
+test('a client must keep pace in every period, however many compactions wait', () => {
+  const { time, tail, state, attach } = urgentTail();
+  attach();
+  for (let page = 0; page < 2; page++) {
+    tail.resume();
+    tail.resume();
+    time.advance(2);
+    tail.hurryIfUrgent();
+  }
+  time.advance(19_000);
+  assert.deepEqual([state.pages, state.events], [[4, 4], []]);
+  time.advance(2000);
+  tail.cancel();
+  assert.deepEqual(state.events, ['released', '18 pages left', 'aborted']);
+});
+
+test('an idle tail is buffered once the budget allows it, but only for a reader', () => {
+  for (const isAttached of [true, false]) {
+    const { time, tail, state, attach } = urgentTail();
+    tail.resume();
+    if (isAttached) attach();
+    else tail.hurryIfUrgent();
+    state.mayBuffer = true;
+    time.advance(11_000);
+    assert.deepEqual(state.events, isAttached ? ['released'] : ['released', '20 pages left']);
+  }
 });

@@ -26,6 +26,7 @@ export interface Pages extends Work {
   readonly hasMore: boolean;
   /** Precedes each page, and drops the previous one. */
   beginPage(bytesMax: number, buffers: PageBuffers | undefined): void;
+  /** Called once for each page, before `hasMore`. */
   page(): readonly Uint8Array[];
 }
 

@@ -52,7 +52,7 @@ test('each range and filter gets its events, synced or catching up, across a com
     ];
     const synced = watchAll(0);
     w.put('b', 'before');
-    const puts = ['k2x', 'k150'].map((key) => put(key, ''.padEnd(30_000, key)));
+    const puts = ['k2x', 'k150', 'k100'].map((key) => put(key, ''.padEnd(30_000, key)));
     const ops = [del('k2', 'k25'), del('k3', 'l'), del('k', 'k15'), del('k25', 'k29'), ...puts];
     const { revision } = w.txn(txn([...ops, del('k29', 'k2a')]));
     w.put('k399', 'after');
@@ -86,6 +86,46 @@ test('watchers share the pages near their positions, and no others are kept', ()
   w.delete('k', 'l');
   w.time.advance(1);
   const [first, second] = deliveries.map(read);
+  assert.ok(Buffer.concat(first).equals(Buffer.concat(second)));
   const isShared = (at) => first[at] === second[at];
   assert.deepEqual([5, 30, 150, 299].map(isShared), [true, false, true, true]);
+});
+
+test('a page has 256 KiB and takes several slices, and an idle watcher buffers nothing for a compaction', () => {
+  const { w, client, deliveries } = start(50_000);
+  client.watch('k', ALL);
+  const { revision } = w.delete('k', 'l');
+  w.time.advance(1);
+  const [{ tail }] = deliveries;
+  const seen = [];
+  tail.attach(
+    (page) => seen.push(page.length) < 0,
+    () => seen.push('aborted'),
+  );
+  for (const count of [0, 1]) {
+    tail.resume();
+    assert.equal(seen.length, count);
+    w.time.advance(1);
+  }
+  w.store.compact(revision, () => seen.push('compacted'));
+  w.time.advance(11_000);
+  assert.deepEqual(seen, [14, 14, 'aborted', 'compacted']);
+});
+
+test('a message is aborted if a compaction at its revision removes one of its events', () => {
+  const { w, client, deliveries } = start(50_000);
+  client.watch('k', { rangeEnd: 'l', variant: WatchVariant.noDelete });
+  const puts = ['k1', 'k2', 'k3'].map((key) => put(key, ''.padEnd(60_000)));
+  const { revision } = w.txn(txn([...puts, del('k3')]));
+  w.put('k', 'later');
+  w.time.advance(1);
+  w.compact(revision);
+  assert.ok(w.time.monotonicUs() < 5e6, 'events without prev_kv do not delay this compaction');
+  const [{ tail }] = deliveries;
+  let abortsCount = 0;
+  tail.attach(assert.fail, () => abortsCount++);
+  tail.resume();
+  w.time.advance(1);
+  tail.attach(assert.fail, () => abortsCount++);
+  assert.equal(abortsCount, 2);
 });

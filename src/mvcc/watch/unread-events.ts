@@ -10,7 +10,7 @@ import { KeyValueFields } from '../key-value.js';
 import type { Store } from '../store.js';
 import type { Pages, Tail } from '../tail.js';
 import { type Progress, type Slice, VISITS_PER_VALUE } from '../work.js';
-import { type EventsRest, encodeEvent, LARGE_RECORD_BYTES } from './watch-events.js';
+import { type EventsRest, encodeEvent } from './watch-events.js';
 import type { Interest } from './watchers.js';
 
 const PAGE_BYTES = 262_144;
@@ -87,9 +87,11 @@ export class UnreadEvents implements EventsRest {
         page.sizeBytes += event.length;
       }
       page.nextSub = sub + 1;
-      isPaused = slice.isOverWith(VISITS_PER_VALUE, event?.length ?? 0) || this.isComplete(page);
+      isPaused =
+        slice.isOverWith(VISITS_PER_VALUE, (event ?? record).length) || this.isComplete(page);
       return !isPaused;
     });
+    // A running compaction can have removed the last change.
     if (!isPaused) page.nextSub = this.endSub;
     return this.isComplete(page) ? 'done' : 'again';
   }
@@ -104,10 +106,9 @@ export class UnreadEvents implements EventsRest {
     fields.parse(record);
     const key = latin1(record, fields.keyAt, fields.keyAt + fields.keyLength);
     if (!interest.wants(isDelete) || !interest.includes(key)) return undefined;
-    const isCreate = !isDelete && fields.version === 1;
-    const isLarge = record.length >= LARGE_RECORD_BYTES;
+    const isCreate = fields.version === 1;
     const previous =
-      hasPrevious && !isCreate ? store.replacedRecord(key, revision, isLarge) : undefined;
+      hasPrevious && !isCreate ? store.replacedRecord(key, revision, false) : undefined;
     return encodeEvent({ revision, isDelete, record }, previous, arena, this.space);
   }
 }
@@ -117,37 +118,33 @@ class EventPages implements Pages {
   readonly tailBytes: number;
   readonly isBrief: boolean;
   private readonly source: UnreadEvents;
-  private current: Page;
-  private isTaken = false;
-  private readonly earlier: Page[] = [];
-  private earlierBytes = 0;
+  private nextSub: number;
+  /** The last is being read, and does not count in `heldBytes` yet. */
+  private readonly held: Page[] = [];
+  private heldBytes = 0;
 
   constructor(source: UnreadEvents, firstSub: number) {
     this.source = source;
     this.tailBytes = source.sizeBytes;
     this.isBrief = source.space !== undefined;
-    this.current = source.hold(firstSub);
+    this.nextSub = firstSub;
   }
 
   get hasMore(): boolean {
-    return this.current.nextSub < this.source.endSub;
+    return this.nextSub < this.source.endSub;
   }
 
   beginPage(): void {
-    if (!this.isTaken) return;
-    this.isTaken = false;
-    this.earlier.push(this.current);
-    this.earlierBytes += this.current.sizeBytes;
-    this.current = this.source.hold(this.current.nextSub);
-    while (this.earlierBytes > HELD_BYTES) {
-      const [oldest] = this.earlier.splice(0, 1);
-      this.earlierBytes -= oldest.sizeBytes;
+    this.held.push(this.source.hold(this.nextSub));
+    while (this.heldBytes > HELD_BYTES) {
+      const [oldest] = this.held.splice(0, 1);
+      this.heldBytes -= oldest.sizeBytes;
       this.source.release(oldest);
     }
   }
 
   run(slice: Slice): Progress {
-    return this.source.fill(this.current, slice);
+    return this.source.fill(this.held[this.held.length - 1], slice);
   }
 
   /** `run` never asks for it. */
@@ -156,7 +153,9 @@ class EventPages implements Pages {
   }
 
   page(): readonly Uint8Array[] {
-    this.isTaken = true;
-    return this.current.events;
+    const { events, nextSub, sizeBytes } = this.held[this.held.length - 1];
+    this.nextSub = nextSub;
+    this.heldBytes += sizeBytes;
+    return events;
   }
 }
