@@ -2,6 +2,7 @@
 //
 // In every message the key comes first (tag, length, eight bytes), so it is written in place.
 
+import { randomBytes, randomInt } from 'node:crypto';
 import {
   encodeLeaseGrantRequest,
   encodeLeaseKeepAliveRequest,
@@ -75,6 +76,25 @@ export function putMany(count: number, valueBytes = VALUE.length): RequestShape 
     for (const place of places) writeRowKey(target, at + place, number++);
   };
   return { path: '/etcdserverpb.KV/Txn', message, vary };
+}
+
+/** Puts each of `count` keys once, in a scattered order. */
+export function putShuffled(count: number, valueBytes: number): RequestShape {
+  const prime = 982_451_653;
+  const message = encodePutRequest(newPutRequest({ key: EIGHT, value: randomBytes(valueBytes) }));
+  let number = 0;
+  const vary = (target: Uint8Array, at: number): void => {
+    number = (number + prime) % count;
+    writeRowKey(target, at + KEY_AT, number);
+  };
+  return { path: PUT, message, vary };
+}
+
+/** Reads a random one of those keys. */
+export function rangeRandom(count: number): RequestShape {
+  const vary = (target: Uint8Array, at: number): void =>
+    writeRowKey(target, at + KEY_AT, randomInt(count));
+  return { ...rangeOne(false), vary };
 }
 
 export const FILL_ROWS: () => RequestShape = () => put(scatteredKeys());

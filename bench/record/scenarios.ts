@@ -1,5 +1,6 @@
 // The published scenarios, by their name in --rows and in the order of the run and the table.
 
+import { COLD_READS } from './cold-reads.js';
 import * as light from './light-load.js';
 import * as one from './one-member.js';
 import type { Scenario } from './scenario.js';
@@ -26,4 +27,5 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   watch: three.WATCH,
   start: one.START,
   restart: one.RESTART,
+  cold: COLD_READS,
 };

@@ -186,6 +186,8 @@ export interface DiskFile {
   readAt(target: Uint8Array, positionBytes: number): number;
   /** Whether `readAt` has lately been served from the kernel's cache, which makes it cheaper than `read`. */
   isCached?(): boolean;
+  /** How many calls of `read` may be in flight without delaying writes. */
+  readonly readsInFlightMax?: number;
   /** Bulk read that answers later; `bytes` is `target` cut at the end of the file. Same view as readAt. */
   read(
     target: Uint8Array,

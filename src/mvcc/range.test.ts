@@ -322,20 +322,20 @@ test('range: values are fetched ahead as many as stay in the cache together', ()
 test('range: values that the kernel has cached are not fetched ahead', () => {
   const w = world({ lookUs: 1000 });
   for (let i = 0; i < 300; i++) ok(w.put(`k${i}`, 'v'));
-  let looks = 0;
-  w.backend.isFileCached = () => ++looks <= 200;
+  const before = w.backend.pageMisses();
+  w.backend.isFileCached = () => w.backend.pageMisses() < before + 200;
   ok(w.range('k', 'l'));
   assert.ok(w.backend.prefetched > 0 && w.backend.prefetched <= 100);
 });
 
-test('range: on a slow disk, a short list blocks for only one read', () => {
+test('range: on a slow disk, a short list blocks for no read', () => {
   const w = world();
   for (let i = 0; i < 20; i++) ok(w.put(`k${i}`, 'v'));
   ok(w.range('k', 'l'));
   assert.equal(w.backend.prefetched, 0);
   w.backend.isFileCached = () => false;
   assert.equal(ok(w.range('k', 'l')).kvsCount, 20);
-  assert.equal(w.backend.prefetched, 19);
+  assert.equal(w.backend.prefetched, 20);
 });
 
 test('a stream that is sorted by value fails if the values exceed the memory', () => {

@@ -280,6 +280,8 @@ export class RangeWork implements Pages {
   /** Size of the record that was left to the job; 0: none was. */
   private leftBytes = 0;
   private readonly missesAtStart: number;
+  /** Whether reads came from the disk when this slice began. */
+  private isCold = false;
 
   constructor(source: RecordSource, request: RangeRequest, view: RangeView, headBytes?: number) {
     this.source = source;
@@ -301,6 +303,7 @@ export class RangeWork implements Pages {
   }
 
   run(slice: Slice): Progress {
+    this.isCold = this.source.backend.isFileCached() === false;
     while (this.phase !== 'end') {
       const progress = this.runPhase(this.phase, slice);
       if (progress === 'done') continue;
@@ -616,7 +619,11 @@ export class RangeWork implements Pages {
    */
   private mayRead(slice: Slice): boolean {
     if (this.next < this.fetchedEnd) return true;
-    const { backend } = this.source;
+    const { backend, index } = this.source;
+    if (this.isCold) {
+      index.get(this.rows[this.next], this.view.revision);
+      return backend.isResident(index.foundMain, index.foundSub);
+    }
     if (backend.pageMisses() === this.missesSeen) return true;
     // On a slow disk, even a few reads for each of several requests would delay the heartbeats.
     const isFileCached = backend.isFileCached();

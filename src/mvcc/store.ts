@@ -33,6 +33,7 @@ import type {
   ResponseOptions,
   TxnResult,
 } from './answers.js';
+import { ColdRecords } from './cold-records.js';
 import { type CompactionHost, Compactions } from './compaction.js';
 import { DamagedRecord } from './damaged-record.js';
 import { DeleteKeysWork, DeleteWork } from './delete.js';
@@ -253,6 +254,12 @@ export class Store {
 
   // ------------------------------------------------------------------------------------ reads
 
+  /** HOT: bench/load range. Undefined while reads come from the kernel's cache, and need no prefetch. */
+  coldRecords(): ColdRecords | undefined {
+    const isCold = this.source.backend.isFileCached() === false;
+    return isCold ? new ColdRecords(this.source, this.currentRevision) : undefined;
+  }
+
   /** With `headBytes`, records past that size may be left to the result's `tail`. */
   range(
     request: RangeRequest,
@@ -333,7 +340,8 @@ export class Store {
     if (revision > this.currentRevision || revision < this.compactRevision) return 0;
     const id = index.find(request.key);
     if (id === 0 || !index.get(id, revision)) return 0;
-    return backend.getRevision(index.foundMain, index.foundSub)?.length;
+    const knownBytes = index.storedBytes(id, revision);
+    return knownBytes || backend.getRevision(index.foundMain, index.foundSub)?.length;
   }
 
   /**

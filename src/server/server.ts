@@ -23,6 +23,7 @@ import type { AskPeer, PeerHost, PeerTransport } from '../peer/ports.js';
 import { storageVersion } from '../storage/schema.js';
 import { Administration } from './membership/administration.js';
 import type { Answer } from './state/applied.js';
+import { ApplyPrefetch } from './state/apply-prefetch.js';
 import { ApplyLoop, type ApplyLoopPorts } from './state/apply.js';
 import { logMembers } from './state/apply-cluster.js';
 import type { Booted } from './boot/boot.js';
@@ -527,6 +528,11 @@ export class Server {
       slowMs: this.options.warningApplyMs,
       applyConfChange: (change) => this.replication.applyConfChange(change),
       ids: this.requests.ids,
+      prefetch: new ApplyPrefetch({
+        timers: this.ports.host.timers,
+        ids: this.requests.ids,
+        isWatched: (key) => this.watch.wantsPrevious(key),
+      }),
       fitsQuota: (costBytes) => this.housekeeping.space.onWrite(costBytes),
       bcryptCost: this.options.bcryptCost,
       isWaiting: (counter) => this.requests.proposals.onCommitted(counter),

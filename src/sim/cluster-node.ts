@@ -81,6 +81,8 @@ export class ClusterNode {
     const { world, raftRules, places, member } = options;
     this.options = options;
     this.number = options.number;
+    // In every third run, reads are prefetched for 900 ms of each second.
+    if (world.seed % 3 === 0) this.drive.isCached = () => world.nowUs % 1_000_000 >= 900_000;
     this.name = member.name;
     this.initialCluster = new Map(member.initialCluster);
     this.id = options.id ?? founderId(member);

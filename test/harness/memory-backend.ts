@@ -189,6 +189,10 @@ class MemoryBackend implements Backend {
     return this.reads;
   }
 
+  isResident(): boolean {
+    return false;
+  }
+
   isFileCached(): boolean | undefined {
     return undefined;
   }

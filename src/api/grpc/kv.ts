@@ -41,7 +41,7 @@ import {
   type TxnRequest,
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { answer, goOnIfRoom } from './answers.js';
+import { answer, endWithCall, goOnIfRoom } from './answers.js';
 import { callerRefusal, hasAged, identityOf, writeFor, userOf } from './callers.js';
 import { putsAfterOpenDelete } from './duplicate-keys.js';
 import type { Handlers } from './handlers.js';
@@ -65,6 +65,7 @@ import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
 import { withRequest } from './slow-requests.js';
+import type { ColdRecords } from '../../mvcc/cold-records.js';
 
 const PUT_AFTER_OPEN_DELETE = etcdError(
   Code.invalidArgument,
@@ -134,7 +135,12 @@ class KvService {
    * Where large answers wait for the client to read on, a small one still passes. Who reads is
    * looked at behind all waiting, which is as long as the client likes and does not count as ours.
    */
-  private readRange(request: RangeRequest, call: ServerCall, sinceUs: number): void {
+  private readRange(
+    request: RangeRequest,
+    call: ServerCall,
+    sinceUs: number,
+    isFetched = false,
+  ): void {
     const { store } = this.server.state;
     const { times } = this.server.requests;
     const { largeReads } = this;
@@ -147,6 +153,11 @@ class KvService {
     if (who === undefined) {
       largeReads.release(call);
       times.ended(RequestKind.range, false, sinceUs, call.origin);
+      return;
+    }
+    const cold = isFetched ? undefined : store.coldRecords()?.addRange(request);
+    if (cold?.isEmpty === false) {
+      this.afterFetch(cold, call, () => this.readRange(request, call, sinceUs, true));
       return;
     }
     const beganUs = times.nowUs();
@@ -180,6 +191,15 @@ class KvService {
     if (work !== undefined) {
       largeReads.goOnIfRoom(call, work, () => this.readRange(request, call, times.nowUs()));
     }
+  }
+
+  private afterFetch(records: ColdRecords, call: ServerCall, run: () => void): void {
+    this.largeReads.release(call);
+    const fetching = records.fetch(() => {
+      if (!this.server.isRunning()) call.fail(Errors.stopped);
+      else if (!call.isOver()) run();
+    });
+    endWithCall(call, fetching);
   }
 
   /** One barrier for the whole stream; its pages are all read at the revision of the first. */
@@ -372,9 +392,9 @@ class KvService {
     this.afterBarrier(isLocal, call, () => this.readTxn(request, call));
   }
 
-  private readTxn(request: TxnRequest, call: ServerCall): void {
+  private readTxn(request: TxnRequest, call: ServerCall, isFetched = false): void {
     const { largeReads } = this;
-    const again = (): void => this.readTxn(request, call);
+    const again = (): void => this.readTxn(request, call, isFetched);
     if (!call.hasRoom()) {
       largeReads.release(call);
       call.whenRoom(again);
@@ -385,6 +405,11 @@ class KvService {
     const who = state.auth.isEnabled ? this.reader(call, refusal) : NOBODY;
     if (who === undefined) {
       largeReads.release(call);
+      return;
+    }
+    const cold = isFetched ? undefined : state.store.coldRecords()?.addTxn(request);
+    if (cold?.isEmpty === false) {
+      this.afterFetch(cold, call, () => this.readTxn(request, call, true));
       return;
     }
     const { times } = this.server.requests;

@@ -126,6 +126,11 @@ export class NodeFile implements DiskFile {
     return this.writes.length === 0 ? count : this.overlay(target, positionBytes, count);
   }
 
+  /** Half of libuv's thread pool. */
+  get readsInFlightMax(): number {
+    return Math.max(1, Number(process.env.UV_THREADPOOL_SIZE ?? 4) >> 1);
+  }
+
   isCached(): boolean {
     return this.cachedReads.isCached();
   }

@@ -13,6 +13,7 @@ import type { Arena } from '../../base/arena.js';
 import { latin1 } from '../../base/bytes.js';
 import { BIG_PAGES_MAX, MVCC_FETCH_BYTES } from '../../base/limits.js';
 import type { Revision } from '../../base/units.js';
+import type { ColdRecords } from '../cold-records.js';
 import { KeyValueFields } from '../key-value.js';
 import type { Pin } from '../pins.js';
 import type { Store } from '../store.js';
@@ -90,6 +91,9 @@ export class CatchUp {
   private main: Revision;
   private sub = 0;
   private fetchedTo: Revision;
+  /** The next changes whose previous records need no prefetch, or get it from `previous`. */
+  private preparedCount = 0;
+  private previous: ColdRecords | undefined = undefined;
 
   /** Interests with a batch; everything in it belongs to revisions from `batchStart` on. */
   private gathered: Interest[] = [];
@@ -133,16 +137,40 @@ export class CatchUp {
       const newest = this.options.store.currentRevision;
       if (this.main > newest) return 'level';
       if (this.mustFetch(this.main, newest)) return 'fetch';
+      if (this.preparedCount <= 0 && this.findsColdPrevious(newest)) return 'fetch';
       if (!this.read(newest, slice)) return 'again';
     }
   }
 
   /** Brings what is read next into memory; `done` in a later event. */
   fetch(done: () => void): void {
+    if (this.previous !== undefined) {
+      this.previous.fetch(done);
+      this.previous = undefined;
+      return;
+    }
     const { store, bounds, sizes } = this.options;
     const count = Math.min(bounds.fetchRevisions, Math.floor(sizes.fetchRevisionsMax()));
     this.fetchedTo = this.main + count;
-    store.fetchChanges(this.main, count, done);
+    // A scan stops only at the first change after them.
+    store.fetchChanges(this.main, count + 1, done);
+  }
+
+  private findsColdPrevious(newest: Revision): boolean {
+    const { store } = this.options;
+    const { fields } = this;
+    const records = store.coldRecords();
+    if (records === undefined) return false;
+    this.preparedCount = 0;
+    store.scanChanges({ main: this.main, sub: this.sub }, (main, _sub, _isDelete, record) => {
+      if (this.mustFetch(main, newest)) return false;
+      fields.parse(record);
+      const key = latin1(record, fields.keyAt, fields.keyAt + fields.keyLength);
+      if (this.index.wantsPrevious(key)) records.addKey(key, main - 1);
+      return ++this.preparedCount < LARGE_FETCH_REVISIONS;
+    });
+    this.previous = records.isEmpty ? undefined : records;
+    return !records.isEmpty;
   }
 
   /** Near the end everything is in memory: it was written a moment ago. */
@@ -156,6 +184,7 @@ export class CatchUp {
   private read(newest: Revision, slice: Slice): boolean {
     let isOver = false;
     let isFull = false;
+    const isPrepared = this.preparedCount > 0;
     const from = { main: this.main, sub: this.sub };
     this.options.store.scanChanges(from, (main, sub, isDelete, record) => {
       if (main !== this.main) {
@@ -164,8 +193,11 @@ export class CatchUp {
         this.sub = 0;
         if (isFull) return false;
       }
-      const beforeBytes = this.gatheredBytes;
       this.sub = sub;
+      isOver = isPrepared && this.preparedCount === 0;
+      if (isOver) return false;
+      this.preparedCount--;
+      const beforeBytes = this.gatheredBytes;
       this.add(isDelete, record);
       this.options.sizes.add(record.length);
       this.sub = sub + 1;

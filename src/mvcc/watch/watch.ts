@@ -372,6 +372,12 @@ export class WatchFeed {
     return catchUp;
   }
 
+  /** Whether a watcher would receive the previous record if the key changed. */
+  wantsPrevious(key: string): boolean {
+    if (this.synced.wantsPrevious(key)) return true;
+    return this.walks.some(({ catchUp }) => catchUp.index.wantsPrevious(key));
+  }
+
   /** Nobody gets anything any more. */
   close(): void {
     this.job?.cancel();

@@ -192,6 +192,10 @@ export class WatcherIndex {
     return found;
   }
 
+  wantsPrevious(key: string): boolean {
+    return this.around(key).some((interest) => interest.wantsPrevious());
+  }
+
   add(watcher: Watcher): void {
     assert(watcher.interest === undefined, 'a watcher is in one index');
     this.watchersCount++;

@@ -51,6 +51,7 @@ import {
   type KvApplier,
 } from './apply-kv.js';
 import { applyLeaseCheckpoint, applyLeaseGrant, applyLeaseRevoke } from './apply-lease.js';
+import type { ApplyPrefetch } from './apply-prefetch.js';
 import { ApplyTimes } from '../metrics/apply-times.js';
 import type { ServerMetrics } from '../metrics/metrics.js';
 import type { RequestIds } from './request-ids.js';
@@ -71,6 +72,7 @@ export interface ApplyLoopPorts {
   readonly ids: RequestIds;
   /** The state of now: a received snapshot replaces it. */
   readonly state: () => State;
+  readonly prefetch?: ApplyPrefetch;
   readonly fitsQuota: KvApplier['fitsQuota'];
   readonly bcryptCost: number;
   /** Called before each request of this member is applied. */
@@ -124,6 +126,7 @@ export class ApplyLoop {
   /** Answers of configuration changes: given after raft has been told that they are applied. */
   private afterApplied: (() => void)[] = [];
   private readonly idleWaiters: (() => void)[] = [];
+  private readonly onFetched = (): void => this.resume();
 
   constructor(ports: ApplyLoopPorts) {
     this.ports = ports;
@@ -198,7 +201,7 @@ export class ApplyLoop {
 
   /** False: it goes on later. */
   private applyUntil(deadlineUs: number): boolean {
-    const { backend } = this.kv.state;
+    const { backend, store } = this.kv.state;
     let sinceClock = 0;
     for (let work = this.queue[0]; work !== undefined; work = this.queue[0]) {
       if (work.next === work.entries.length) {
@@ -219,6 +222,7 @@ export class ApplyLoop {
           return false;
         }
       }
+      if (this.ports.prefetch?.delays(store, this.queue, this.onFetched)) return false;
       sinceClock += Math.floor((work.entries[work.next].data?.length ?? 0) / APPLY_BYTES_PER_ENTRY);
       if (!this.step(work)) return false;
     }

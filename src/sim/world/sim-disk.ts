@@ -105,6 +105,7 @@ export class SimDisk implements Disk, DiskSession {
       inode: node.content,
       isWritable: mode !== 'read',
       isDsync,
+      isCached: this.drive.isCached,
     });
   }
 

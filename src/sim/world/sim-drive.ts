@@ -42,6 +42,8 @@ export interface SimDriveOptions {
 export class SimDrive {
   readonly tree = new FileTree<SimInode>(newDirectory());
   capacityBytes: number;
+  /** Whether its files count as cached by the kernel. By default, the host does not say. */
+  isCached: (() => boolean) | undefined;
   /** Grows when names became durable. */
   durableNamesVersion = 0;
   private readonly zeros = newZeroChunk();

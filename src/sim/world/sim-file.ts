@@ -50,6 +50,7 @@ export interface SimFileOptions {
   readonly inode: SimInode;
   readonly isWritable: boolean;
   readonly isDsync: boolean;
+  readonly isCached: (() => boolean) | undefined;
 }
 
 interface WriteInFlight {
@@ -59,6 +60,7 @@ interface WriteInFlight {
 
 export class SimFile implements DiskFile {
   readonly path: string;
+  readonly isCached: (() => boolean) | undefined;
   private readonly disk: DiskSession;
   private readonly inode: SimInode;
   private readonly isWritable: boolean;
@@ -73,6 +75,7 @@ export class SimFile implements DiskFile {
     this.inode = options.inode;
     this.isWritable = options.isWritable;
     this.isDsync = options.isDsync;
+    this.isCached = options.isCached;
   }
 
   sizeBytes(): number {

@@ -6,11 +6,15 @@
 import type { DiskError, DiskFile, Timers } from '../../host/host.js';
 import type { Database } from '../bolt/database.js';
 import type { DamagedFile } from '../bolt/page.js';
+import type { PrefetchOptions } from './backend.js';
 import { Pin } from './backend-pin.js';
-import { Prefetch, type ReadsInFlight } from './backend-prefetch.js';
+import { LeafFinder, Prefetch, type ReadsInFlight } from './backend-prefetch.js';
 import { Reads } from './backend-reads.js';
 import type { ChecksumFile } from './checksum-file.js';
 import { FormerFiles } from './former-files.js';
+import { ReadSlots } from './read-slots.js';
+
+const READS_IN_FLIGHT_DEFAULT = 2;
 
 export interface BackendFilesPorts {
   readonly timers: Pick<Timers, 'endOfTurn'>;
@@ -23,11 +27,14 @@ export class BackendFiles {
   /** The current file's database and its reader. Only `replace` assigns them. */
   database: Database;
   reads: Reads;
+  leaves: LeafFinder;
   file: DiskFile;
   checksumFile: ChecksumFile | undefined;
   private readonly ports: BackendFilesPorts;
   private readonly former = new FormerFiles();
   private reading: ReadsInFlight = new Map();
+  private readonly slots: ReadSlots;
+  private readonly buffers: Uint8Array[] = [];
   private isRetired = false;
   private isClosed = false;
 
@@ -35,6 +42,8 @@ export class BackendFiles {
     this.file = file;
     this.database = database;
     this.reads = new Reads(database);
+    this.leaves = new LeafFinder(database);
+    this.slots = new ReadSlots(file.readsInFlightMax ?? READS_IN_FLIGHT_DEFAULT);
     this.ports = ports;
   }
 
@@ -53,7 +62,7 @@ export class BackendFiles {
   }
 
   /** Loads pages into the cache. `done` is never called synchronously. */
-  fetch(pages: readonly number[], done: () => void): void {
+  fetch(pages: readonly number[], done: () => void, options?: PrefetchOptions): void {
     if (pages.length === 0) {
       this.ports.timers.endOfTurn(done);
       return;
@@ -63,6 +72,9 @@ export class BackendFiles {
       file: this.file,
       pages,
       reading: this.reading,
+      slots: this.slots,
+      buffers: this.buffers,
+      options,
       isOver: () => this.isClosed,
       onError: this.ports.onError,
       done: () => {
@@ -77,6 +89,7 @@ export class BackendFiles {
     this.file = file;
     this.database = database;
     this.reads = new Reads(database);
+    this.leaves = new LeafFinder(database);
     this.reading = new Map();
     this.closeUnused();
   }

@@ -1,7 +1,7 @@
 // Bringing leaf pages into the cache ahead of reads, with few and long reads that do not stop the
 // loop: pages sorted, adjacent ones joined up to 256 KiB, two reads in flight (more push a WAL
 // write to 7 ms). Only a page's own header says how long it is, so reads assume that leaves are as
-// long as the previous one, and a longer leaf is read again.
+// long as the longest recent one, and a longer leaf is read again.
 //
 // Clients often list the same keys at once, so a prefetch waits for a read of the same page that is in
 // flight, and then reads only what is still missing.
@@ -13,8 +13,11 @@ import type { DiskError, DiskFile } from '../../host/host.js';
 import { DamagedFile, viewOf } from '../bolt/page.js';
 import type { Database } from '../bolt/database.js';
 import { NumberedSearch } from '../bolt/numbered-search.js';
+import type { PageCache } from '../bolt/page-cache.js';
 import { Cursor, type TreePlace } from '../bolt/tree.js';
 import { TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
+import type { PrefetchOptions } from './backend.js';
+import type { ReadSlots } from './read-slots.js';
 
 const READ_BYTES_MAX = 256 * 1024;
 const READS_IN_FLIGHT_MAX = 2;
@@ -27,39 +30,41 @@ interface PageRun {
   readonly leaves: readonly number[];
 }
 
-interface ReadBuffer {
-  readonly bytes: Uint8Array;
-  readonly view: DataView;
-}
-
 /** The first `count` pairs (mains[i], subs[i]). */
 interface Revisions {
-  readonly mains: Float64Array;
-  readonly subs: Float64Array;
+  readonly mains: ArrayLike<number>;
+  readonly subs: ArrayLike<number>;
   readonly count: number;
 }
 
-/** The leaves of these revisions that are not in the cache, ascending, each once. */
-export function missingLeaves(
-  { cache }: Database,
-  place: TreePlace | undefined,
-  { mains, subs, count }: Revisions,
-): number[] {
-  if (place === undefined || place.inlineBase >= 0) return [];
-  // All leaves of a B+tree have one depth, so the level above them is known without a read.
-  const depth = new Cursor(cache).depthOf(place);
-  const search = new NumberedSearch(cache);
-  const key = new Uint8Array(TOMBSTONE_BYTES);
-  const missing = new Set<number>();
-  const pagesMax = cache.prefetchPagesMax();
-  let last = 0;
-  for (let i = 0; i < count && missing.size < pagesMax; i++) {
-    const keyBytes = writeRevision(key, 0, mains[i], subs[i], false);
-    const page = search.leafOf(place, key, keyBytes, depth);
-    if (page !== last && !cache.isHere(page)) missing.add(page);
-    last = page;
+/** Finds the leaves of revisions without reading them. */
+export class LeafFinder {
+  private readonly cache: PageCache;
+  private readonly key = new Uint8Array(TOMBSTONE_BYTES);
+  private tree: { readonly place: TreePlace; readonly depth: number } | undefined;
+
+  constructor({ cache }: Database) {
+    this.cache = cache;
   }
-  return Array.from(Uint32Array.from(missing).sort());
+
+  /** The leaves that are not in the cache, ascending, each once. */
+  missing(place: TreePlace | undefined, { mains, subs, count }: Revisions): number[] {
+    if (place === undefined || place.inlineBase >= 0) return [];
+    const { cache, key } = this;
+    // All leaves of a B+tree have one depth, so the level above them is known without a read.
+    if (this.tree?.place !== place) this.tree = { place, depth: new Cursor(cache).depthOf(place) };
+    const search = new NumberedSearch(cache);
+    const missing = new Set<number>();
+    let last = 0;
+    const pagesMax = cache.prefetchPagesMax();
+    for (let i = 0; i < count && missing.size < pagesMax; i++) {
+      const keyBytes = writeRevision(key, 0, mains[i], subs[i], false);
+      const page = search.leafOf(place, key, keyBytes, this.tree.depth);
+      if (page !== last && !cache.isHere(page)) missing.add(page);
+      last = page;
+    }
+    return missing.size > 1 ? Array.from(Uint32Array.from(missing).sort()) : [...missing];
+  }
 }
 
 /** The reads of all prefetches of one file, by first page, with the prefetches that wait for each. */
@@ -70,6 +75,10 @@ export interface PrefetchTask {
   readonly file: DiskFile;
   readonly pages: readonly number[];
   readonly reading: ReadsInFlight;
+  readonly slots: ReadSlots;
+  /** The buffers of finished reads. */
+  readonly buffers: Uint8Array[];
+  readonly options: PrefetchOptions | undefined;
   /** The file was closed: nobody waits any more. */
   readonly isOver: () => boolean;
   readonly onError: (error: DiskError | DamagedFile) => void;
@@ -80,8 +89,6 @@ export class Prefetch {
   private readonly task: PrefetchTask;
   /** Leaves that turned out longer than the run that they were in. */
   private readonly repeats: PageRun[] = [];
-  /** Buffers of finished reads. */
-  private readonly buffers: ReadBuffer[] = [];
   private readonly txid: number;
   private next = 0;
   private inFlight = 0;
@@ -99,46 +106,58 @@ export class Prefetch {
   }
 
   private fillPipe(): void {
-    const { database, reading } = this.task;
-    while (this.inFlight < READS_IN_FLIGHT_MAX) {
+    const { reading, slots, options } = this.task;
+    const inFlightMax = options?.isUrgent ? Infinity : READS_IN_FLIGHT_MAX;
+    while (this.inFlight < inFlightMax) {
       const run = this.repeats.pop() ?? this.nextRun();
       if (run === undefined) return;
-      if (run.leaves.every((page) => database.cache.isHere(page))) continue;
+      if (!this.needs(run)) continue;
       this.inFlight++;
-      const waiting = reading.get(run.first);
-      if (waiting === undefined) this.read(run);
-      else waiting.push(() => this.ended(() => void this.repeats.push(run)));
+      if (reading.has(run.first)) this.read(run);
+      else slots.take(() => this.read(run), options?.isUrgent === true);
     }
   }
 
-  private read(run: PageRun): void {
-    const { database, file, reading } = this.task;
-    const sizeBytes = run.count * database.pageSizeBytes;
-    const buffer = this.takeBuffer(sizeBytes);
-    const target =
-      buffer.bytes.length === sizeBytes ? buffer.bytes : buffer.bytes.subarray(0, sizeBytes);
-    const waiting: (() => void)[] = [];
-    reading.set(run.first, waiting);
-    file.read(target, run.first * database.pageSizeBytes, (error, bytes) => {
-      reading.delete(run.first);
-      this.buffers.push(buffer);
-      this.ended(() => error ?? this.accept(run, bytes, buffer.view));
-      for (const resume of waiting) resume();
-    });
+  private needs({ leaves }: PageRun): boolean {
+    const { database, options, isOver } = this.task;
+    if (isOver() || options?.isCanceled()) return false;
+    return !leaves.every((page) => database.cache.isHere(page));
   }
 
-  private takeBuffer(sizeBytes: number): ReadBuffer {
-    const spare = this.buffers.pop();
-    if (spare !== undefined && spare.bytes.length >= sizeBytes) return spare;
-    const bytes = new Uint8Array(sizeBytes);
-    return { bytes, view: viewOf(bytes) };
+  /** False if it starts no read of its own. */
+  private read(run: PageRun): boolean {
+    const { database, file, reading, slots, buffers } = this.task;
+    if (!this.needs(run)) {
+      this.ended(() => undefined);
+      return false;
+    }
+    const shared = reading.get(run.first);
+    if (shared !== undefined) {
+      shared.push(() => this.ended(() => void this.repeats.push(run)));
+      return false;
+    }
+    const sizeBytes = run.count * database.pageSizeBytes;
+    const isUsual = sizeBytes <= READ_BYTES_MAX;
+    const buffer =
+      (isUsual && buffers.pop()) || new Uint8Array(Math.max(sizeBytes, READ_BYTES_MAX));
+    const waiting: (() => void)[] = [];
+    reading.set(run.first, waiting);
+    file.read(buffer.subarray(0, sizeBytes), run.first * database.pageSizeBytes, (error, bytes) => {
+      // The disk gets the next read before this one is checked and its request served.
+      slots.release();
+      reading.delete(run.first);
+      this.ended(() => error ?? this.accept(run, bytes, viewOf(buffer)));
+      if (isUsual) buffers.push(buffer);
+      for (const resume of waiting) resume();
+    });
+    return true;
   }
 
   private nextRun(): PageRun | undefined {
     const { pages, database } = this.task;
     if (this.next === pages.length) return undefined;
     const pagesMax = READ_BYTES_MAX / database.pageSizeBytes;
-    const span = Math.min(database.cache.lastSpan, pagesMax);
+    const span = Math.min(Math.round(database.cache.recentSpan), pagesMax);
     const from = this.next++;
     const first = pages[from];
     for (; this.next < pages.length; this.next++) {

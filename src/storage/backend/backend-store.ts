@@ -30,10 +30,10 @@ import {
   type ElementVisitor,
   type MetaStamper,
   type RootCheck,
+  type PrefetchOptions,
   type RootPin,
 } from './backend.js';
 import { KeyedBatch, RevisionBatch } from './backend-batch.js';
-import { missingLeaves } from './backend-prefetch.js';
 import { type RevisionPoint, scanRevisionsByText } from './backend-reads.js';
 import type { SortedBatch } from '../bolt/batch.js';
 import type { Database } from '../bolt/database.js';
@@ -513,15 +513,22 @@ export class Store implements Backend {
     return this.files.file.isCached?.();
   }
 
+  isResident(main: number, sub: number): boolean {
+    if (this.revisions.puts.find(main, sub, 0) >= 0) return true;
+    const one = { mains: [main], subs: [sub], count: 1 };
+    return this.reading(() => this.files.leaves.missing(this.place('key'), one)).length === 0;
+  }
+
   prefetchRevisions(
-    mains: Float64Array,
-    subs: Float64Array,
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
     count: number,
     done: () => void,
+    options?: PrefetchOptions,
   ): void {
     const missing = (): number[] =>
-      missingLeaves(this.files.database, this.place('key'), { mains, subs, count });
-    this.files.fetch(this.isFileCached() ? [] : this.reading(missing), done);
+      this.files.leaves.missing(this.place('key'), { mains, subs, count });
+    this.files.fetch(this.isFileCached() ? [] : this.reading(missing), done, options);
   }
 
   pinRoot(done: (pin: RootPin) => void, sealed?: () => void): void {

@@ -206,11 +206,19 @@ export interface Backend {
    * after slow reads, and undefined if the host does not measure them.
    */
   isFileCached(): boolean | undefined;
+  /** Whether `getRevision` would need no read of a leaf from the file. */
+  isResident(main: number, sub: number): boolean;
   /**
    * Brings the leaf pages of revisions into the cache: the first `count` pairs (mains[i], subs[i]),
    * in any order, unless `isFileCached`. `done` in a later event.
    */
-  prefetchRevisions(mains: Float64Array, subs: Float64Array, count: number, done: () => void): void;
+  prefetchRevisions(
+    mains: ArrayLike<number>,
+    subs: ArrayLike<number>,
+    count: number,
+    done: () => void,
+    options?: PrefetchOptions,
+  ): void;
 
   /**
    * Seals, waits until durable, and pins that root. `sealed` runs in the moment whose content it
@@ -274,3 +282,10 @@ export interface BackendRefusal {
 }
 
 export type OpenDone = (refusal: BackendRefusal | undefined, backend: Backend | undefined) => void;
+
+export interface PrefetchOptions {
+  /** Its reads go before those of other prefetches. */
+  readonly isUrgent: boolean;
+  /** Once this is true, no further read starts. */
+  isCanceled(): boolean;
+}

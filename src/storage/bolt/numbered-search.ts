@@ -8,7 +8,7 @@
 //
 // Results are positions in the cached page, not copies: good until the end of the turn.
 
-import { readU64BigEndian } from '../../base/bytes.js';
+import { EMPTY_BYTES, readU64BigEndian } from '../../base/bytes.js';
 import {
   compareKeys,
   DamagedFile,
@@ -43,7 +43,7 @@ export class NumberedSearch {
   private leaf = 0;
   private keyField = BRANCH_KEY_FIELD;
 
-  private key: Uint8Array = new Uint8Array(0);
+  private key: Uint8Array = EMPTY_BYTES;
   private keyBytes = 0;
   private wanted = 0;
   /** No key of the page entered has a number less than `below` or greater than `above`. */

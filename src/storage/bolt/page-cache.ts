@@ -30,6 +30,7 @@ const SPARE_ARENA_BYTES_MAX = 16 * 1024 * 1024;
 const ARENA_BYTES_MIN = 64 * 1024;
 /** Pages fetched at once when misses ascend (a scan): one read of 8 costs less than two of 1. */
 const READ_AHEAD_PAGES = 8;
+const SPAN_DECAY = 0.98;
 
 export interface CacheOptions {
   readonly file: DiskFile;
@@ -49,8 +50,8 @@ export class PageCache {
   readonly pageSizeBytes: number;
   /** Times a page had to be read from the file. */
   misses = 0;
-  /** Pages that the last leaf passed to `accept` takes, with its overflow. */
-  lastSpan = 1;
+  /** The pages of the longest leaf that `accept` has had of late. A second read costs more than a longer one. */
+  recentSpan = 1;
   /** Whether committed pages stay cached. A bulk copy would only fill the memory with them. */
   keepsWritten = true;
 
@@ -279,7 +280,7 @@ export class PageCache {
   accept(page: number, read: Uint8Array, view: DataView, base: number): number {
     if (read.length < base + this.pageSizeBytes) return 1;
     const span = pageOverflow(view, base) + 1;
-    this.lastSpan = span;
+    this.recentSpan = Math.max(span, Math.min(4 * span, SPAN_DECAY * this.recentSpan));
     const end = base + span * this.pageSizeBytes;
     if (read.length < end || page + span > this.pagesEnd) return span;
     if (this.isHere(page)) return 0;

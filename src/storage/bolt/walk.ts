@@ -127,6 +127,7 @@ export class Walk {
    */
   private readonly windows: Uint8Array[] = [];
   private alone: Uint8Array = NOTHING;
+  private hadOverflow = false;
 
   constructor(options: WalkOptions) {
     this.options = options;
@@ -276,7 +277,8 @@ export class Walk {
   private fillWindow(frame: Frame): void {
     const { pageSizeBytes, file, windowBytes = WINDOW_BYTES } = this.options;
     const slotsMax = Math.max(1, Math.floor(windowBytes / pageSizeBytes));
-    const count = Math.min(slotsMax, frame.count - frame.next);
+    // Reading the first pages of many long leaves, and then the rest, would defeat the kernel's read-ahead.
+    const count = Math.min(this.hadOverflow ? 1 : slotsMax, frame.count - frame.next);
     if (frame.window.length < count * pageSizeBytes) {
       frame.window = this.windowOf(count * pageSizeBytes);
       frame.windowView = viewOf(frame.window);
@@ -336,6 +338,7 @@ export class Walk {
     const base = (frame.slots[index - frame.windowFrom] as number) * this.options.pageSizeBytes;
     // The window has one slot a child; what is longer is read again by itself.
     const overflow = pageOverflow(frame.windowView, base);
+    this.hadOverflow = overflow > 0;
     if (overflow > 0) return this.loadAlone(page, overflow);
     this.check(page, frame.windowView, base, this.options.pageSizeBytes);
     return { bytes: frame.window, view: frame.windowView, base };
