@@ -1,6 +1,7 @@
 // A server under load as a process: ours (with the probe inside) or the real etcd, on free ports
 // over a data directory of its own; its CPU and memory as the kernel counts them.
 
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -55,13 +56,19 @@ export class ServerProcess extends MemberProcess {
   }
 
   /** Starts it; resolves with the milliseconds until it has answered a linearizable read. */
-  async timedStart(): Promise<number> {
+  async timedStart(timeoutMs = START_TIMEOUT_MS): Promise<number> {
     await this.choosePorts();
     const flags = this.isSecure ? this.tlsFlags() : [];
     const startMs = performance.now();
     this.spawn(flags);
-    await this.untilServing(START_TIMEOUT_MS, CONNECT_PAUSE_MS);
+    await this.untilServing(timeoutMs, CONNECT_PAUSE_MS);
     return performance.now() - startMs;
+  }
+
+  /** Removes the database of a stopped server from the kernel's cache. */
+  evictDatabase(): void {
+    const options = ['oflag=nocache', 'conv=notrunc,fdatasync', 'count=0', 'status=none'];
+    execFileSync('dd', [`of=${join(this.dataDir, 'member/snap/db')}`, ...options]);
   }
 
   /** User and system time of all threads. */

@@ -1,8 +1,6 @@
 // The published scenario with a database that exceeds the member's memory. It needs root.
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limitedLauncher } from '../../test/harness/memory-limit.js';
 import { Load, type LoadFigures } from '../load/generator.js';
@@ -46,14 +44,7 @@ export const COLD_READS: Scenario = {
     await filled.kill9();
     return async () => {
       // Pages that were cached outside the cgroup would not count towards its limit.
-      const database = join(filled.dataDir, 'member/snap/db');
-      execFileSync('dd', [
-        `of=${database}`,
-        'oflag=nocache',
-        'conv=notrunc,fdatasync',
-        'count=0',
-        'status=none',
-      ]);
+      filled.evictDatabase();
       const cleanUps: (() => unknown)[] = [];
       const [program, ...args] = kind.command;
       const owner = { after: (cleanUp: () => unknown) => void cleanUps.push(cleanUp) };

@@ -51,6 +51,35 @@ export const SEQUENTIAL_LIST = list('sequential keys', put(2048));
 export const STREAMED_LIST = list('by `RangeStream`', put(2048), ['--stream']);
 export const RANDOM_LIST = list('random keys', randomPut(2048));
 
+export const SINGLE_STREAM: Scenario = {
+  seconds: { setUp: 40, round: 12 },
+  async setUp({ kind, folder, scaled }) {
+    const member = new ServerProcess(kind, folder);
+    await member.timedStart();
+    const fill = { command: put(2048), connections: 4, clients: 100, total: scaled(80_000) };
+    await runTool(targetOf(member), fill);
+    const once = {
+      command: ['range', '', '--prefix', '--stream'],
+      connections: 1,
+      clients: 1,
+      total: 1,
+    };
+    return async () => {
+      await member.stop();
+      await member.timedStart();
+      await sleep(SETTLE_MS);
+      return {
+        'List 80,000 values of 2 KiB, once by `RangeStream`': await withMemory(
+          [member],
+          async () => ({
+            'time, s': 1 / (await runTool(targetOf(member), once))[RATE],
+          }),
+        ),
+      };
+    };
+  },
+};
+
 export const FIRST_LIST: Scenario = {
   seconds: { round: 10 },
   setUp: onNewMember(async (member, { scaled }) => {

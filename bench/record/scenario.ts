@@ -26,6 +26,8 @@ export type Rows = Record<string, Figures>;
 export interface Scenario {
   /** Estimates for both sides together, on two slow cores. */
   readonly seconds: { readonly setUp?: number; readonly round: number };
+  /** It runs only if --rows names it, and for one round. */
+  readonly isLong?: true;
   /** Returns the function that measures one round. Its servers end with the scenario's process. */
   setUp(context: Context): Promise<() => Promise<Rows>>;
 }
@@ -33,7 +35,7 @@ export interface Scenario {
 type Members = readonly { readonly pid: number | undefined }[];
 
 export const RATE = 'requests/s';
-const ANONYMOUS = 'peak anonymous memory, MiB';
+export const ANONYMOUS = 'peak anonymous memory, MiB';
 const SAMPLE_INTERVAL_MS = 50;
 
 /** Gives each round an empty folder. */

@@ -6,6 +6,7 @@ import { put, runTool, type Workload } from '../load/benchmark-tool.js';
 import type { Figures } from '../load/figures-table.js';
 import { cpuMeter } from '../load/process-figures.js';
 import { startTlsCluster, type TlsCluster } from '../load/tls-cluster.js';
+import { findLimit, startCluster } from '../suites/capacity-search.js';
 import { KubernetesWorkload } from '../suites/kubernetes-workload.js';
 import {
   type Context,
@@ -136,6 +137,47 @@ export const KUBERNETES: Scenario = {
       return rows;
     };
   },
+};
+
+export const WATCHED_UPDATES: Scenario = {
+  seconds: { round: 50 },
+  setUp: onNewCluster(async (cluster, context) => {
+    const command = [
+      'put',
+      '--key-size=32',
+      '--val-size=8000',
+      '--sequential-keys',
+      '--key-space-size=4000',
+    ];
+    const updates = { command, connections: 6, clients: 96, total: 6000 };
+    let pendingCount = 2 * context.scaled(updates.total) * cluster.clients.length;
+    const watches = cluster.clients.map((client) =>
+      client.watch({ prefix: '' }, { previous: true }),
+    );
+    const readers = watches.map(async (watch) => {
+      for await (const { events } of watch) {
+        pendingCount -= events.length;
+        if (pendingCount === 0) for (const each of watches) each.cancel();
+      }
+    });
+    for (const watch of watches) await watch.begun;
+    await run(cluster, context, updates);
+    const startMs = performance.now();
+    await Promise.all([run(cluster, context, updates), ...readers]);
+    const rate = (1000 * context.scaled(updates.total)) / (performance.now() - startMs);
+    return { 'Updates of 8 KB with `prev_kv` watchers': { [RATE]: rate } };
+  }),
+};
+
+export const CAPACITY: Scenario = {
+  seconds: { round: 400 },
+  isLong: true,
+  setUp: eachRound(async ({ kind, folder, scaled }) => {
+    const cluster = await startCluster(kind, folder, scaled(8000));
+    const figures = await findLimit(cluster);
+    await cluster.stop();
+    return { 'Capacity for Kubernetes': pick(figures, 'nodes') };
+  }),
 };
 
 export const FAILOVER: Scenario = {

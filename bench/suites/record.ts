@@ -38,7 +38,10 @@ const { values } = parseFlags({
 const [rounds, scale] = [Number(values.rounds), Number(values.scale)];
 if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a positive integer');
 if (!(scale > 0)) fail('--scale must be a positive number');
-const names = selectScenarios(values.rows, Object.keys(SCENARIOS));
+const names = selectScenarios(values.rows, Object.keys(SCENARIOS)).filter(
+  (name) => values.rows !== undefined || !SCENARIOS[name].isLong,
+);
+const roundsOf = (name: string): number => (SCENARIOS[name].isLong ? 1 : rounds);
 
 /** A launcher of etcd-ts runs on this Node, whichever one is on the PATH. */
 function sideOf(etcd: string): Side {
@@ -61,13 +64,13 @@ function describeRun(peer: string): string {
     `Node.js ${process.versions.node}`,
     `${availableParallelism()} cores`,
     `${Math.round(totalmem() / 2 ** 30)} GiB of memory`,
-    `${rounds} round${rounds === 1 ? '' : 's'}${scale === 1 ? '' : ` at ${scale} of the size`}`,
+    ...(scale === 1 ? [] : [`${scale} of the size`]),
   ].join(', ');
 }
 
 function estimatedSeconds(name: string): number {
   const { setUp = 0, round } = SCENARIOS[name].seconds;
-  return setUp + rounds * round;
+  return setUp + roundsOf(name) * round;
 }
 
 /** Resolves with the samples, or with the reason for the failure. */
@@ -117,7 +120,8 @@ const run = describeRun(peer);
 const isPublished = !values.peer && !values.out && rounds >= PUBLISHED_ROUNDS && scale === 1;
 const trialPath = values.out ?? join(tmpdir(), `etcd-bench-${Date.now()}.json`);
 const path = isPublished ? PUBLISHED_PATH : trialPath;
-const results: Results = isPublished && values.rows !== undefined ? publishedResults() : {};
+const results: Results = isPublished ? publishedResults() : {};
+for (const name of values.rows === undefined ? names : []) delete results[name];
 const failed: string[] = [];
 
 const totalSeconds = names.reduce((sum, name) => sum + estimatedSeconds(name), 0);
@@ -129,14 +133,15 @@ for (const name of names) {
   console.log(`${name}: estimated ${estimatedSeconds(name)} s`);
   const startMs = performance.now();
   const folder = dataFolder(values.dir);
-  const outcome = await runScenario({ name, sides, folder, rounds, scale });
+  const outcome = await runScenario({ name, sides, folder, rounds: roundsOf(name), scale });
   if (typeof outcome === 'string') {
     console.log(`${name}: FAILED: ${outcome}`);
     failed.push(name);
     delete results[name];
   } else {
     for (const line of linesOf(outcome)) print(line);
-    results[name] = { run, samples: outcome };
+    const count = roundsOf(name) === 1 ? '1 round' : `${rounds} rounds`;
+    results[name] = { run: `${run}, ${count}`, samples: outcome };
   }
   save();
   rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
