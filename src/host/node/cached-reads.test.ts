@@ -4,12 +4,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CachedReads } from './cached-reads.js';
 
-function open() {
+/** A read that takes `diskMs` or more counts a block. */
+function open(diskMs = 0.5) {
+  let blocks = 0;
   const clock = { nowMs: 0 };
-  const reads = new CachedReads(() => clock.nowMs);
+  const reads = new CachedReads(
+    () => clock.nowMs,
+    () => blocks,
+  );
   const read = (costMs, sizeBytes = 8192) => {
     const startMs = clock.nowMs;
     clock.nowMs += costMs;
+    if (costMs >= diskMs) blocks++;
     reads.record(sizeBytes, startMs);
   };
   /** The other reads take as long, in the thread pool. */
@@ -51,4 +57,18 @@ test('the backoff follows the last slow read, however many came before it', () =
   assert.ok(!reads.isCached());
   clock.nowMs += 1;
   assert.ok(reads.isCached());
+});
+
+test('a fast SSD is recognized by its blocks', () => {
+  assert.ok(open(0.125).countBlocking(1000, 0.125) < 100);
+});
+
+test('without blocks, preemptions cause no backoff, but a series of slow reads does', () => {
+  const { reads, read, countBlocking } = open(Infinity);
+  for (const gap of [4, 4, 3]) {
+    read(10);
+    assert.equal(countBlocking(gap, 0.01), gap);
+  }
+  read(10);
+  assert.ok(!reads.isCached());
 });
