@@ -162,7 +162,7 @@ whenCold('the reads of several entries overlap', async ({ kv, disk }) => {
 });
 
 whenCold('gets whose clients have left are not read', async ({ cluster, client, disk }) => {
-  await assert.rejects(getMany(client, { timeoutMs: 5 * READ_MS }));
+  await assert.rejects(getMany(client, { timeoutMs: 5 * READ_MS }), /deadline/);
   await cluster.sleep(2000);
   assert.ok(disk.started < 20, `${disk.started} reads`);
   await getMany(client);
