@@ -29,8 +29,8 @@ import { logMembers } from './state/apply-cluster.js';
 import type { Booted } from './boot/boot.js';
 import { type AskLeader, askLeaderWith } from './consensus/ask-leader.js';
 import { LeaderView } from './consensus/leader-view.js';
-import type { LeaseRequests } from './leases/lease-requests.js';
-import { LeaseTime } from './leases/lease-time.js';
+import { LeaseKeeper, type LeaseKeeperPorts } from './leases/lease-keeper.js';
+import { LeaseRequests, type LeaseRequestsPorts } from './leases/lease-requests.js';
 import { Housekeeping } from './maintenance/housekeeping.js';
 import { OwnRemoval } from './membership/own-removal.js';
 import { electionTicks, type MemberOptions, requestTimeoutMs } from '../config/member-options.js';
@@ -105,7 +105,9 @@ export class Server {
   private readonly leader: LeaderView;
   private readonly askLeader: AskLeader;
   private readonly versions: Versions;
-  private readonly leaseTime: LeaseTime;
+  /** Questions about the time of leases. */
+  readonly leases: LeaseRequests;
+  private readonly leaseKeeper: LeaseKeeper;
   private readonly headers: ResponseHeaders;
   private readonly quotaBytes: number | undefined;
   private readonly ownRemoval: OwnRemoval;
@@ -172,7 +174,8 @@ export class Server {
       proposals: this.requests.proposals,
       askPeer: ports.askPeer,
     });
-    this.leaseTime = this.makeLeaseTime();
+    this.leaseKeeper = new LeaseKeeper(this.leasePorts());
+    this.leases = new LeaseRequests(this.leasePorts());
     this.ownRemoval = new OwnRemoval({
       ...this.shared,
       timers: host.timers,
@@ -313,11 +316,6 @@ export class Server {
     return this.currentState;
   }
 
-  /** Questions about the time of leases. */
-  get leases(): LeaseRequests {
-    return this.leaseTime.requests;
-  }
-
   get localId(): MemberId {
     return this.booted.localId;
   }
@@ -408,7 +406,7 @@ export class Server {
   // ------------------------------------------------------------------------------- inside
 
   private makeParts(): Part[] {
-    const { replication, requests, administration, leaseTime, housekeeping, booted } = this;
+    const { replication, requests, administration, leaseKeeper, housekeeping, booted } = this;
     const running = runningClock(this.host);
     let hold: TimerHandle | undefined;
     return [
@@ -439,9 +437,9 @@ export class Server {
         drain: () => administration.stop(),
       },
       {
-        start: () => leaseTime.start(),
+        start: () => leaseKeeper.start(),
         tick: (nowUs) => this.leases.expire(running.at(nowUs)),
-        stop: () => leaseTime.stop(),
+        stop: () => leaseKeeper.stop(),
         drain: () => this.leases.stop(),
       },
       {
@@ -547,7 +545,8 @@ export class Server {
         // Only its own term's makes a leader know that it has applied all that was committed before.
         if (!this.isLeader() || term !== this.replication.term) return;
         this.versions.onTermOpened();
-        this.leaseTime.promote(this.replication.failover?.earlyUs);
+        this.leaseKeeper.promote(this.replication.failover?.earlyUs);
+        this.leases.onPromoted();
       },
       onMembersChanged: () => this.onMembersChanged(),
       onMemberPublished: () => this.versions.onMembersChanged(),
@@ -557,16 +556,16 @@ export class Server {
         if (change === 'lowered') this.replication.forceSnapshot();
       },
       txnObserver: (txn) => this.counters.observerOf(txn),
-      onLeaseRevoked: (id) => this.leaseTime.onRevoked(id),
+      onLeaseRevoked: (id) => this.leases.onRevoked(id),
       onEntry: this.ports.onEntry,
       onApplied: (index) => this.onApplied(index),
     });
   }
 
-  private makeLeaseTime(): LeaseTime {
+  private leasePorts(): LeaseKeeperPorts & LeaseRequestsPorts {
     const { host, log, options } = this.ports;
     const timeoutMs = requestTimeoutMs(options);
-    return new LeaseTime({
+    return {
       ...this.shared,
       host,
       log,
@@ -584,7 +583,7 @@ export class Server {
       confirmLeadership: (done) => this.leader.confirm(done),
       mayDecide: () => this.replication.isActiveLeader(),
       renewsFast: options.featureGates.FastLeaseKeepAlive,
-    });
+    };
   }
 
   private buildState({ backend, records, resumed, v2Store }: Opened): StateBuilding {
@@ -633,7 +632,7 @@ export class Server {
       build: (opened) => this.buildState(opened),
       takeOver: (state) => this.takeOver(state),
       flushRequests: () => {
-        this.leaseTime.flush();
+        this.leaseKeeper.flush();
         this.requests.flush();
         this.administration.flush();
       },
@@ -648,7 +647,11 @@ export class Server {
     this.leader.onLead(lead, this.replication.term);
     this.requests.proposals.onLeaderChanged();
     this.administration.leadership.onLead(lead);
-    this.leaseTime.onLeaderChanged(this.isLeader());
+    if (!this.isLeader()) {
+      this.leaseKeeper.demote();
+      this.leases.onDemoted();
+    }
+    this.leases.onLeaderChanged();
     if (lead === NOBODY) return;
     this.requests.reads.onNewLeader();
     this.replication.scheduleTurn();
@@ -678,7 +681,7 @@ export class Server {
 
   private onApplied(index: Index): void {
     this.requests.reads.onApplied(index);
-    this.leaseTime.onApplied(index);
+    this.leases.onApplied(index);
     this.replication.onApplied(index);
     this.housekeeping.space.onApplied();
   }

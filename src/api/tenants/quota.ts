@@ -20,6 +20,7 @@ import {
 import { TENANT_BATCH_MS } from '../../base/limits.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import type { TimerHandle } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { TenantSpace } from '../../server/maintenance/tenant-space.js';
 import type { Shortage } from '../../server/reclaim/tenant-rules.js';
@@ -145,7 +146,7 @@ export class Quota {
     const release: Release = (code) => {
       if (!isHeld) return;
       if (UNKNOWN_OUTCOMES.includes(code)) {
-        timer ??= host.timers.after(requestTimeoutMs(options), () => release(Code.ok));
+        timer ??= runningClock(host).after(requestTimeoutMs(options), () => release(Code.ok));
         return;
       }
       isHeld = false;
