@@ -8,15 +8,15 @@ import { nextGrowingPercent } from './heap-headroom.js';
 const SMALL = 12_000_000;
 
 test('the headroom follows the allocation rate within its bounds', () => {
-  assert.equal(nextGrowingPercent(400, 2000, SMALL), 200);
-  assert.equal(nextGrowingPercent(100, 500, SMALL), 200);
+  assert.equal(nextGrowingPercent(400, 10_000, SMALL), 200);
+  assert.equal(nextGrowingPercent(100, 2500, SMALL), 200);
   assert.equal(nextGrowingPercent(400, 60_000, SMALL), 50);
   assert.equal(nextGrowingPercent(50, 0, SMALL), 400);
 });
 
 test('a large heap is left to V8 until it has shrunk', () => {
   assert.equal(nextGrowingPercent(400, 10, 100_000_000), 0);
-  assert.equal(nextGrowingPercent(0, 250, SMALL), 200);
+  assert.equal(nextGrowingPercent(0, 1250, SMALL), 200);
 });
 
 test('every full collection sets the flag again', () => {

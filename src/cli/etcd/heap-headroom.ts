@@ -1,4 +1,4 @@
-// Paces V8's full collections to about one per second.
+// Paces V8's full collections to about one in five seconds. Each takes some 100 ms of CPU time.
 //
 // V8 starts one when the heap has grown by some percentage, and counts surviving buffers as growth.
 // Our heap is small, so with V8's default, large values start one every few megabytes. A high fixed
@@ -6,7 +6,7 @@
 
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
-const INTERVAL_MS = 1000;
+const INTERVAL_MS = 5000;
 const PERCENT_MIN = 50;
 const PERCENT_MAX = 400;
 /** A larger heap has enough headroom with V8's default, which 0 selects. */
