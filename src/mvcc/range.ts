@@ -171,6 +171,7 @@ function writeStored(
   isNewest: boolean,
   isUncachedList: boolean,
   writer: FieldsWriter,
+  isStreamed = false,
 ): void {
   const { values, index, backend } = source;
   const hasOverflow = backend.isInOverflowPage(record);
@@ -182,7 +183,7 @@ function writeStored(
   const isShared =
     hasOverflow && record.length * SHARED_PAGE_FACTOR_MAX >= record.buffer.byteLength;
   const kept = isShared ? record : new Uint8Array(record);
-  if (isNewest) values.offerLarge(id, index, kept);
+  if (isNewest) values.offerLarge(id, index, kept, isStreamed);
   writeRecord(source, kept, 'referenced', writer);
 }
 
@@ -568,7 +569,8 @@ export class RangeWork implements Pages {
     else if (cached !== undefined) writeCached(source, cached, this.writer);
     else {
       const isUncachedList = source.backend.pageMisses() !== this.missesAtStart;
-      writeStored(source, id, record, isNewest, isUncachedList, this.writer);
+      const isStreamed = this.view.messageBytesMax !== undefined;
+      writeStored(source, id, record, isNewest, isUncachedList, this.writer, isStreamed);
     }
     return 'done';
   }

@@ -6,7 +6,8 @@
 // - Only the newest record of a key is cached. A write of the key drops it.
 // - Small records are copied into shared blocks, at their second read. A block is dropped when half of it
 //   is outdated, so the cache never takes much more than twice the live data.
-// - A large record is kept at its first read. Usually it is a view, and the cache counts its whole page.
+// - A large record is kept at its first read, or by a stream at its second. Usually it is a view, and
+//   the cache counts its whole page.
 // - A full cache admits few records, and evicts its oldest entries for them. If it admitted all, a
 //   repeated list that is larger than the cache would never hit.
 
@@ -100,10 +101,16 @@ export class ValueCache {
   }
 
   /** Offers the newest record of a key, which `get` did not have. Its bytes must never change. */
-  offerLarge(id: KeyId, { foundMain, foundSub }: Found, bytes: Uint8Array): void {
+  offerLarge(
+    id: KeyId,
+    { foundMain, foundSub }: Found,
+    bytes: Uint8Array,
+    isStreamed = false,
+  ): void {
     const { buffer } = bytes;
     if (buffer.byteLength > this.bytesMax) return;
     this.metrics.valueCacheMisses.value++;
+    if (isStreamed && this.isFirstRead(id)) return;
     if (!this.users.has(buffer) && !this.admits(buffer.byteLength)) return;
     const number = ++this.lastNumber;
     this.add({ number, bytes, view: undefined, foundMain, foundSub });
@@ -116,9 +123,7 @@ export class ValueCache {
     const neededBytes = HEADER_BYTES + record.length;
     if (neededBytes > blockBytes) return;
     this.metrics.valueCacheMisses.value++;
-    const isFirstRead = this.places.get(id) === 0;
-    this.places.set(id, SEEN);
-    if (isFirstRead || !this.admits(blockBytes)) return;
+    if (this.isFirstRead(id) || !this.admits(blockBytes)) return;
     const { open } = this;
     const block =
       open && open.usedBytes + neededBytes <= blockBytes ? open : this.openBlock(blockBytes);
@@ -150,6 +155,12 @@ export class ValueCache {
   close(): void {
     this.bytesMax = 0;
     for (const entry of this.entries.values()) this.evict(entry);
+  }
+
+  private isFirstRead(id: KeyId): boolean {
+    const isFirst = this.places.get(id) === 0;
+    this.places.set(id, SEEN);
+    return isFirst;
   }
 
   private entryAt(place: number): Entry | undefined {

@@ -208,3 +208,13 @@ whenCold(
   },
   3,
 );
+
+whenCold('a stream caches large values only if it is repeated', async ({ cluster, client }) => {
+  await times(10, (i) => client.kv.put(`large${i}`, 'v'.repeat(8000)));
+  const cachedAfterScan = async () => {
+    for await (const page of client.kv.scan({ prefix: 'large' })) assert.ok(page.length > 0);
+    return Number(/^\w+value_cache\w*_bytes (.*)/m.exec(cluster.leader().view.metricsPage())[1]);
+  };
+  assert.equal(await cachedAfterScan(), 0);
+  assert.ok((await cachedAfterScan()) >= 80_000);
+});
