@@ -43,7 +43,7 @@ export class ServerProcess extends MemberProcess {
       logPath: join(folder, 'log'),
       flags: ['--log-level=warn', ...flags, ...(kind.flags ?? [])],
       // Our launcher sets it too late once a module was preloaded.
-      env: { UV_THREADPOOL_SIZE: '8' },
+      env: { UV_THREADPOOL_SIZE: '16' },
     });
     this.kind = kind;
     this.isSecure = isSecure;

@@ -104,13 +104,13 @@ test('an unbuilt installation says what to run', (t) => {
   }
 });
 
-test("the server's thread pool has 8 threads unless UV_THREADPOOL_SIZE is set", async (t) => {
+test("the server's thread pool has 16 threads unless UV_THREADPOOL_SIZE is set", async (t) => {
   const threads = async (env: Record<string, string>): Promise<number> => {
     const member = await newMember(t, ETCD, env);
     await member.start();
     return readdirSync(`/proc/${member.pid}/task`).length;
   };
-  assert.equal((await threads({})) - (await threads({ UV_THREADPOOL_SIZE: '3' })), 5);
+  assert.equal((await threads({})) - (await threads({ UV_THREADPOOL_SIZE: '3' })), 13);
 });
 
 test('SIGUSR1 opens no debugger and SIGUSR2 ends no program', (t) => {
