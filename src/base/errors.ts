@@ -63,6 +63,9 @@ export function isEtcdError(value: unknown): value is EtcdError {
   return typeof value === 'object' && value !== null && (value as EtcdError).kind === 'etcd-error';
 }
 
+/** The start of the errors that tenants get in place of `noSpace`. */
+export const TENANT_NO_SPACE = 'etcdserver: the database is too full for tenant writes';
+
 /** Not in `Errors`, which lists Go etcd's. Clients resume their streams after Unavailable. */
 export const STALE_REPLICA: EtcdError = etcdError(
   Code.unavailable,

@@ -16,6 +16,7 @@ import {
   type EtcdError,
   rejectionError,
   type StatusCode,
+  TENANT_NO_SPACE,
 } from '../../base/errors.js';
 import { TENANT_BATCH_MS } from '../../base/limits.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
@@ -211,10 +212,9 @@ function costOf(
 function shortageError({ name }: Tenant, shortage: Shortage): EtcdError {
   const detail =
     shortage === 'history'
-      ? `: tenant ${name} has used its share of the history; write less, and retry after the next compaction`
+      ? `: tenant ${name} has too much history for the space that is left; retry later, or have root compact it`
       : '; root must compact it or raise its quota';
-  const message = `etcdserver: the database is too full for tenant writes${detail}`;
-  return rejectionError(Code.resourceExhausted, message, 'tenantQuota');
+  return rejectionError(Code.resourceExhausted, TENANT_NO_SPACE + detail, 'tenantQuota');
 }
 
 function excessOf(tenant: Tenant, usage: Usage, growth: Usage): EtcdError | undefined {

@@ -5,6 +5,8 @@ import type { Clock } from '../../host/host.js';
 
 /** A burst may wait for tokens for this long after it has emptied the bucket. Beyond it, the excess is sustained. */
 const BURST_MS_MAX = 30_000;
+/** The credit shrinks over the last part of that time. Repaying it at once would reject every request for a while. */
+const REPAYMENT_MS = 20_000;
 /** Requests that wait for a token. Each holds a stream and a timer. */
 const WAITING_MAX = 1000;
 
@@ -44,9 +46,10 @@ export class RateLimit {
   borrowWithin(perSecond: number, waitMsMax: number): number | undefined {
     if (this.tryTake(perSecond)) return 0;
     this.burstSinceUs ??= this.refilledUs;
-    const isSustained = this.refilledUs - this.burstSinceUs >= 1000 * BURST_MS_MAX;
+    const leftMs = BURST_MS_MAX - (this.refilledUs - this.burstSinceUs) / 1000;
     const creditMax = Math.min(WAITING_MAX, (perSecond * waitMsMax) / 1000);
-    return isSustained || 1 - this.tokens > creditMax ? undefined : this.borrow(perSecond);
+    const credit = creditMax * Math.min(1, leftMs / REPAYMENT_MS);
+    return 1 - this.tokens > credit ? undefined : this.borrow(perSecond);
   }
 
   private refill(perSecond: number): void {

@@ -3,7 +3,7 @@
 // The words are what the server sent; nothing is added to them, because programs search for them.
 // Where a connection could not be made, `cause` says why.
 
-import { Code, codeName, Errors, type StatusCode } from '../../base/errors.js';
+import { Code, codeName, Errors, type StatusCode, TENANT_NO_SPACE } from '../../base/errors.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 
 /** etcd's names of its errors: `leaseNotFound`, `compacted`, `permissionDenied`, … */
@@ -96,6 +96,7 @@ export function hasReason(error: unknown, ...reasons: readonly Reason[]): error 
 function reasonOfCode({ code, message }: GrpcStatus): Reason | undefined {
   // The gRPC channel ends the calls in flight with this text.
   if (message === 'grpc: the client connection is closing') return 'closed';
+  if (message.startsWith(TENANT_NO_SPACE)) return 'noSpace';
   if (message.startsWith('etcdserver: ')) return undefined;
   return (Object.keys(Code) as (keyof typeof Code)[]).find((name) => Code[name] === code);
 }

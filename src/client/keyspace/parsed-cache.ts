@@ -186,7 +186,7 @@ function forDecoder<Parsed>(options: ParseOptions<Parsed>): ParseOptions<Parsed>
   const { parse } = options;
   if (/^[^(]*\(\w+,\s*(\w+)[,)].*\.pos\s*\+\s*\1\b/s.test(String(parse)))
     return { ...options, parse: (bytes) => parse(bytes, undefined) };
-  if (parse.length > 1 && parse.name.endsWith('decode')) {
+  if (parse.length > 1 && parse.name.includes('decode')) {
     warnOnce(
       'etcdclient: options.parse receives the key as its second argument; pass a protobuf decoder as (bytes) => Message.decode(bytes)',
     );

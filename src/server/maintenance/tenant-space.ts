@@ -1,8 +1,8 @@
 // Gathers the facts for reclaim/tenant-rules, and reports which tenants are refused. The database's size
 // shows a write only after its commit, so each write is charged from its admission until then.
 
-import type { Tenant } from '../../auth/tenants.js';
-import type { Index } from '../../base/units.js';
+import { rangeUnder, TENANTS_PREFIX, type Tenant } from '../../auth/tenants.js';
+import type { Index, Revision } from '../../base/units.js';
 import { type LiveEstimate, QUOTA_SHARES } from '../reclaim/space-plan.js';
 import { decideSpace, type HistoryFacts, type Shortage } from '../reclaim/tenant-rules.js';
 import type { MaintainedMember } from './maintained-member.js';
@@ -13,6 +13,14 @@ import type { SpaceControl } from './space-control.js';
  * could otherwise be refused for ever.
  */
 const PROTECTED_HISTORY_MS = 3_600_000;
+/** A tenant's small writes may still fit, so a refusal is reported for this long. */
+const REPORTED_MS = 300_000;
+
+interface Refusal {
+  readonly shortage: Shortage;
+  readonly untilUs: number;
+  readonly compactRevision: Revision;
+}
 
 export class TenantSpace {
   private readonly member: MaintainedMember;
@@ -22,8 +30,8 @@ export class TenantSpace {
   private applied: { readonly index: Index; readonly sizeBytes: number }[] = [];
   /** The latest one, which also serves while a defragmented database is measured again. */
   private estimate: LiveEstimate | undefined;
-  /** By tenant name: the size of its last write, if that was refused. */
-  private readonly refusedBytes = new Map<string, number>();
+  /** The last one of each tenant, by data prefix. */
+  private readonly refusals = new Map<string, Refusal>();
 
   constructor(member: MaintainedMember, space: SpaceControl) {
     this.member = member;
@@ -32,14 +40,23 @@ export class TenantSpace {
 
   decide(tenant: Tenant, sizeBytes: number): 'fits' | 'later' | Shortage {
     const verdict = this.verdictOn(tenant, sizeBytes);
-    if (verdict === 'fits') this.refusedBytes.delete(tenant.name);
-    else if (verdict !== 'later') this.refusedBytes.set(tenant.name, sizeBytes);
+    if (verdict === 'fits' || verdict === 'later') return verdict;
+    const { host, state } = this.member;
+    this.refusals.set(tenant.dataPrefix, {
+      shortage: verdict,
+      untilUs: host.clock.monotonicUs() + 1000 * REPORTED_MS,
+      compactRevision: state.store.compactRevision,
+    });
     return verdict;
   }
 
-  /** Why the tenant's last refused write, or any write, would be refused now. */
+  /** Why a write of the tenant was refused lately, with no compaction since, or why any would be now. */
   shortageOf(tenant: Tenant): Shortage | undefined {
-    const verdict = this.verdictOn(tenant, this.refusedBytes.get(tenant.name) ?? 1);
+    const { host, state } = this.member;
+    const last = this.refusals.get(tenant.dataPrefix);
+    const isUncompacted = last?.compactRevision === state.store.compactRevision;
+    if (isUncompacted && host.clock.monotonicUs() < last.untilUs) return last.shortage;
+    const verdict = this.verdictOn(tenant, 1);
     return verdict === 'fits' || verdict === 'later' ? undefined : verdict;
   }
 
@@ -69,18 +86,21 @@ export class TenantSpace {
     return decideSpace(facts, sizeBytes);
   }
 
-  private historyOf({ dataPrefix }: Tenant, inUseBytes: number): HistoryFacts {
+  private historyOf({ dataPrefix }: Tenant, inUseBytes: number): HistoryFacts | undefined {
     const { options, state } = this.member;
     const { autoReclaim: reclaims, retention } = options;
     const isRetentionShort =
       retention?.kind === 'periodic' && retention.periodMs <= PROTECTED_HISTORY_MS;
     const protectsAll = !reclaims || isRetentionShort;
+    const isLarge = inUseBytes >= QUOTA_SHARES.pressure * this.space.quotaBytes;
     // The age of the history from before a restart is unknown, so it counts only if all does.
-    const needsOlder = protectsAll && inUseBytes >= QUOTA_SHARES.pressure * this.space.quotaBytes;
+    const needsOlder = protectsAll && isLarge;
     const isMeasured = !needsOlder || state.tenantHistory.measureOlder();
     const ageMsMax = protectsAll ? Infinity : PROTECTED_HISTORY_MS;
     const { ownBytes, totalBytes } = state.tenantHistory.sizesOf(dataPrefix, ageMsMax);
     if (!reclaims) return { ownBytes, keptBytes: inUseBytes, isMeasured, reclaims };
+    // Empty tenants have no history to lose, and --auto-reclaim makes space for their writes.
+    if (isLarge && ownBytes === totalBytes && this.hasAllKeys(dataPrefix)) return undefined;
     this.estimate = this.space.estimate ?? this.estimate;
     const { liveBytes = 0, overhead = 1 } = this.estimate ?? {};
     return {
@@ -89,6 +109,13 @@ export class TenantSpace {
       isMeasured: isMeasured && this.estimate !== undefined,
       reclaims,
     };
+  }
+
+  private hasAllKeys(dataPrefix: string): boolean {
+    const [own, all] = [dataPrefix, TENANTS_PREFIX]
+      .map(rangeUnder)
+      .map(({ key, rangeEnd }) => this.member.state.store.countKeys(key, rangeEnd));
+    return own === all;
   }
 
   private forgetCommitted(): void {

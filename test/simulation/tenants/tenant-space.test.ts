@@ -22,6 +22,7 @@ function nearQuota(name, options, script, voters = 1) {
       const admin = cluster.newClient('admin');
       const clients = await setUp(cluster, admin, { maxBytes: 1_000_000 });
       admin.close();
+      await clients.b.kv.put('first', '');
       await script(cluster, clients);
       assert.deepEqual((await clients.root.rpc.maintenance.alarm()).alarms, []);
     }, 2 * HOUR_MS);
@@ -46,7 +47,7 @@ function findings(cluster) {
     .join('\n');
 }
 
-async function restart(cluster) {
+async function restart(cluster, ...clients) {
   const { running, drive } = cluster.leader();
   await cluster.sleep(1000);
   running.crash();
@@ -55,6 +56,8 @@ async function restart(cluster) {
   running.start();
   await cluster.until(() => running.isServing);
   await cluster.sleep(5000);
+  // After a power loss, the first request finds the connection dead.
+  for (const { kv } of clients) await kv.get('k');
 }
 
 for (const [mode, options] of Object.entries({
@@ -75,7 +78,7 @@ for (const [mode, options] of Object.entries({
         for (let i = 0; i < 5; i++) await b.kv.put('k', VALUE);
         assert.equal((await b.kv.get('k', { revision })).text, 'old');
         await cluster.sleep(500);
-        await assert.rejects(a.kv.put('k', value), /tenant a has used its share of the history/);
+        await assert.rejects(a.kv.put('k', value), /tenant a has too much history/);
         assert.match(
           findings(cluster),
           /^warning: The writes of tenant a are refused .*old revisions.*$/,
@@ -91,9 +94,9 @@ for (const autoReclaim of [false, true]) {
   nearQuota(
     `a refusal survives a restart, and ends with a compaction (reclaim: ${autoReclaim})`,
     options,
-    async (cluster, { a, b }) => {
+    async (cluster, { root, a, b }) => {
       assert.ok((await flood(a)) > 0.6);
-      await restart(cluster);
+      await restart(cluster, root, a, b);
       assert.ok((await flood(a)) < 0.05);
       await b.kv.put('k', VALUE);
       await cluster.sleep(130_000);
@@ -110,7 +113,7 @@ nearQuota('deleted keys are history too, and live keys are not', {}, async (_clu
       await a.kv.put(`k${i}`, VALUE);
       await a.kv.delete(`k${i}`);
     }
-  }, /tenant a has used/);
+  }, /tenant a has too much/);
   await b.kv.put('k', VALUE);
 });
 
@@ -156,16 +159,18 @@ nearQuota(
   async (cluster, { root, a }) => {
     await flood(root);
     assert.ok((await flood(a)) > 0.5);
-    await restart(cluster);
+    await restart(cluster, root, a);
     assert.ok((await flood(a)) > 0.5);
   },
 );
 
 nearQuota(
-  'a tenant without neighbours has no limit on its history',
+  'a tenant whose neighbours are empty has no limit on its history',
   { autoReclaim: true },
   async (_cluster, { a, tenant }) => {
     await tenant.tenantDelete({ name: 'b' });
+    assert.equal(await flood(a), 2);
+    await tenant.tenantAdd({ name: 'empty' });
     assert.equal(await flood(a), 2);
   },
 );
@@ -175,5 +180,19 @@ nearQuota(
   { quotaBackendBytes: -1 },
   async (_cluster, { a }) => {
     assert.equal(await flood(a), 2);
+  },
+);
+
+nearQuota(
+  'a refusal is reported for a while, although small writes fit',
+  {},
+  async (cluster, { a }) => {
+    await flood(a, 'x'.repeat(100_000));
+    await cluster.sleep(1000);
+    await a.kv.put('heartbeat', '');
+    assert.match(findings(cluster), /tenant a are refused/);
+    await assert.rejects(a.kv.put('k', 'x'.repeat(900_000)), { reason: 'noSpace' });
+    await cluster.sleep(301_000);
+    assert.match(findings(cluster), /^ok/);
   },
 );

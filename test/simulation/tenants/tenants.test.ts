@@ -159,11 +159,23 @@ scenario('sustained excess is rejected, until the client slows down', 1, async (
   const puts = (count) => admitted(count, () => a.kv.put('k', 'v'));
   const startMs = cluster.nowMs;
   while ((await puts(2)) === 2);
-  assert.equal(Math.round((cluster.nowMs - startMs) / 1000), 30);
-  await cluster.sleep(500);
+  assert.equal(Math.round((cluster.nowMs - startMs) / 1000), 29);
+  while (cluster.nowMs < startMs + 31_000) await puts(2);
+  await cluster.sleep(400);
   assert.equal(await puts(10), 2);
   await cluster.sleep(1000);
   assert.equal(await puts(10), 10);
+});
+
+scenario('a tenant is served in every second of a sustained excess', 1, async (cluster, admin) => {
+  const { a } = await setUp(cluster, admin, { maxRps: 10 });
+  const served = await times(40, (second) =>
+    admitted(20, async (i) => {
+      await cluster.sleep(1000 * second + 50 * i);
+      await a.kv.put('k', 'v', { timeoutMs: 60_000 });
+    }),
+  );
+  assert.ok(Math.min(...served) >= 7 && served.at(-1) <= 11, `${served}`);
 });
 
 scenario('a burst within the rate limit is paced', 1, async (cluster, admin) => {

@@ -41,8 +41,8 @@ const TENANT_REFUSALS = {
   },
   history: {
     severity: 'warning',
-    cause: 'old revisions have used up the share of the database that one tenant gets',
-    fix: 'Writes resume when a compaction has removed those revisions. Find the busy client with etcdctl top, set a shorter --auto-compaction-retention, or raise --quota-backend-bytes.',
+    cause: 'little space is left, and the tenants with the most old revisions are refused first',
+    fix: 'Writes resume when a compaction has removed those revisions, or with --auto-reclaim within an hour. etcdctl du and etcdctl top show who fills the database. If the history is not needed, run etcdctl compaction. For the future, set a shorter --auto-compaction-retention, or raise --quota-backend-bytes.',
   },
 } as const;
 
