@@ -226,6 +226,7 @@ function urgentTail() {
     page: () => [new Uint8Array(16_384)],
   };
   const tail = new Tail(new Array(80).fill({ pages }), {
+    clock: time,
     timers: time,
     read: (work, done) => time.after(1, () => work.run() === 'done' && done()),
     isUrgent: () => true,

@@ -33,6 +33,7 @@ class LongReads {
       return { cancel: () => this.cancelled.push(name) };
     };
     const store = {
+      coldRecords: () => undefined,
       range: long('Range'),
       readOnlyTxn: long('Txn'),
       hashNewest: long('HashKV'),

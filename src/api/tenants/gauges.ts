@@ -16,7 +16,7 @@ export function sampleTenants(server: MetricsView): void {
   });
   const refusedHelp =
     "1 while a tenant's writes are refused for lack of database space. The reason is history or database.";
-  registry.sampledGauges(
+  registry.diagnostic.sampledGauges(
     'etcd_tenant_writes_refused',
     refusedHelp,
     ['reason', 'tenant'],
