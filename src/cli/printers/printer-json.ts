@@ -94,7 +94,7 @@ function fieldsOf(description: MessageDescription, message: object, hexIds: bool
     // Go's etcdctl has no tenants, so their users need not be printed raw.
     const isOwn =
       description === TenantInfoDescription && ['users', 'readers'].includes(field.name);
-    if (isOwn) fields.users = text && printableJson(values.users);
+    if (isOwn) fields[field.name] = text && printableJson(values[field.property]);
     else if (field.oneof === undefined) fields[field.name] = text;
     else {
       choice = field.oneof;

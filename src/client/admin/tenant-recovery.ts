@@ -22,7 +22,7 @@ export function undoCommands(tenant: DeletedTenant, revision: number): string[] 
   const addUser = (user: string): string => {
     const flag = tenant.readers?.includes(user) ? ' --read-only' : '';
     const separator = user.startsWith('-') ? ' --' : '';
-    return `etcdctl tenant add-user${flag}${separator} ${name} ${shellWord(user)}`;
+    return `etcdctl tenant add-user${flag}${separator} ${name} ${userWord(user)}`;
   };
   return [
     addCommand(prefix) + limits,
@@ -53,6 +53,12 @@ export function orphanReason(
           `if you do not need its keys, first run "etcdctl tenant delete ${name}", then ${remedy}`;
   });
   return reasons.length === 0 ? undefined : reasons.join('; also, ');
+}
+
+/** A name with characters that a terminal would interpret is written as its bytes. */
+function userWord(user: string): string {
+  if (!/[\p{C}\p{Zl}\p{Zp}]/u.test(user)) return shellWord(user);
+  return `$'${encodeURIComponent(user).replaceAll('%', '\\x').replaceAll("'", '\\x27')}'`;
 }
 
 function addCommand(prefix: string): string {

@@ -12,6 +12,8 @@ for (const token of ['simple', 'jwt,sign-method=HS256,priv-key=secret']) {
     await openShop(a);
     const before = await a.run(`${ROOT} tenant get shop`);
     assert.match(before, /Read-only: viewer\n/);
+    const { tenant } = JSON.parse(await a.run(`${ROOT} tenant get shop -w json`));
+    assert.deepEqual([tenant.users, tenant.readers], [['app', 'viewer'], ['viewer']]);
     for (let round = 0; round < 2; round++) {
       const [, lease] = (await a.run(`${APP} lease grant 600`)).split(' ');
       await a.run(`${APP} put lock held --lease=${lease}`);

@@ -455,7 +455,7 @@ test('the alert rules are valid and use documented metrics', withPromtool, async
   }
   const path = join(temporaryFolder(t, 'rules'), 'rules.yaml');
   writeFileSync(path, rules);
-  assert.match(execFileSync(PROMTOOL, ['check', 'rules', path]).toString(), /19 rules found/);
+  assert.match(execFileSync(PROMTOOL, ['check', 'rules', path]).toString(), /20 rules found/);
 });
 
 test('the chart has every packaged alert, limited to its own members', { skip }, async () => {
