@@ -15,7 +15,7 @@ function open() {
 
 test('a burst waits within the time and the count that are allowed', () => {
   assert.deepEqual(open().drain(2, 1500), [0, 0, 500, 1000, 1500]);
-  assert.equal(open().drain(2000, 5000).length, 3000);
+  assert.equal(open().drain(2000, 5000).length, 2250);
   assert.deepEqual(open().drain(0, 0), Array(4000).fill(0));
 });
 

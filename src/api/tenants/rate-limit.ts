@@ -7,8 +7,8 @@ import type { Clock } from '../../host/host.js';
 const BURST_MS_MAX = 30_000;
 /** The credit shrinks over the last part of that time. Repaying it at once would reject every request for a while. */
 const REPAYMENT_MS = 20_000;
-/** Requests that wait for a token. Each holds a stream and a timer. */
-const WAITING_MAX = 1000;
+/** Requests that wait for a token. More would lengthen the garbage collections, which delay other tenants. */
+const WAITING_MAX = 250;
 
 export class RateLimit {
   private readonly clock: Clock;

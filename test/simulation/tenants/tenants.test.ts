@@ -139,19 +139,18 @@ scenario('a rate limit says when to retry, also through the proxy', 1, async (cl
 
 scenario('a burst over the rate limit is slowed, within bounds', 1, async (cluster, admin) => {
   const { a, tenant } = await setUp(cluster, admin, { maxRps: 50 });
-  const clients = [a, connect(cluster, 'a')];
-  for (const { kv } of clients) await kv.get('k');
+  await a.kv.get('k');
   const burst = async (count, timeoutMs) => {
     await cluster.sleep(2000);
     const startMs = cluster.nowMs;
-    const served = await admitted(count, (i) => clients[i % 2].kv.put('k', 'v', { timeoutMs }));
+    const served = await admitted(count, () => a.kv.put('k', 'v', { timeoutMs }));
     return [Math.round(served / 10) * 10, Math.round((cluster.nowMs - startMs) / 1000)];
   };
   assert.deepEqual(await burst(200, 60_000), [200, 3]);
   assert.deepEqual(await burst(400, 60_000), [300, 5]);
   assert.deepEqual(await burst(400, 2000), [100, 1]);
   await tenant.tenantUpdate({ name: 'a', maxRps: 250 });
-  assert.deepEqual(await burst(1400, 60_000), [1250, 4]);
+  assert.deepEqual(await burst(700, 60_000), [500, 1]);
 });
 
 scenario('sustained excess is rejected, until the client slows down', 1, async (cluster, admin) => {
