@@ -15,8 +15,8 @@ export function tuneV8(memoryLimitBytes: number): void {
   // With a much lower budget, compilation lengthens the write stalls of a rolling restart.
   if (v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=60000');
   // The young generation has its size already, but V8 also derives from this flag how many new buffers
-  // cause a scavenge. With Node 24's default, large values cause a full collection first. 4 allows 16 MB.
-  if (v8.startsWith('13.')) setFlagsFromString('--scavenger-max-new-space-capacity-mb=4');
+  // cause a scavenge. With Node 24's default, large values cause a full collection first. 8 is Node 22's.
+  if (v8.startsWith('13.')) setFlagsFromString('--scavenger-max-new-space-capacity-mb=8');
   // After one burst of waiting requests, V8 would allocate all later ones in the old generation, where
   // they keep their young objects alive until a full collection. Long-lived data is in typed arrays.
   setFlagsFromString('--no-allocation-site-pretenuring');
