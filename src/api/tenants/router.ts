@@ -81,6 +81,8 @@ class Router {
   private readonly budgets: CallBudgets;
   /** By data prefix. */
   private readonly accounts = new Map<string, Account>();
+  /** By the time at which they are due. */
+  private readonly delayed = new Map<number, { call: ServerCall; run: () => void }[]>();
 
   constructor(server: ApiServer, inProcess: InProcess) {
     this.server = server;
@@ -161,11 +163,21 @@ class Router {
       // Calls that are due in the same interval share one WAL write and one socket write.
       const nowMs = this.server.host.clock.monotonicUs() / 1000;
       const dueMs = Math.ceil((nowMs + delayMs) / TENANT_BATCH_MS) * TENANT_BATCH_MS;
-      this.server.host.timers.after(Math.ceil(dueMs - nowMs), () => {
-        call.noteThrottled?.();
-        if (!this.server.isRunning()) call.fail(Errors.stopped);
-        else if (!call.isOver()) run();
-      });
+      const batch = this.delayed.get(dueMs) ?? [];
+      if (batch.push({ call, run }) > 1) return;
+      this.delayed.set(dueMs, batch);
+      this.server.host.timers.after(Math.ceil(dueMs - nowMs), () => this.runDelayed(dueMs));
+    }
+  }
+
+  private runDelayed(dueMs: number): void {
+    const batch = this.delayed.get(dueMs) ?? [];
+    this.delayed.delete(dueMs);
+    // An old array that still held the calls would keep them alive until a full collection.
+    for (const { call, run } of batch.splice(0)) {
+      call.noteThrottled?.();
+      if (!this.server.isRunning()) call.fail(Errors.stopped);
+      else if (!call.isOver()) run();
     }
   }
 
