@@ -72,3 +72,26 @@ test('without blocks, preemptions cause no backoff, but a series of slow reads d
   read(10);
   assert.ok(!reads.isCached());
 });
+
+test('a read of exactly the limit is cached, whatever else the process has read', () => {
+  for (const [limitMs, blocksPerRead] of [
+    [0.05, 1],
+    [0.2, 0],
+  ]) {
+    const samples = [];
+    const reads = new CachedReads(
+      () => 0,
+      () => blocksPerRead * samples.push(0),
+    );
+    for (let i = 0; i < 1000; i++) reads.record(4096, -limitMs);
+    reads.record(4096, blocksPerRead === 0 ? -10 : 0);
+    assert.ok(reads.isCached());
+    assert.equal(samples.length, blocksPerRead === 0 ? 1001 : 0);
+  }
+});
+
+test('the first block that the process reads counts', () => {
+  const { reads, read } = open();
+  read(10);
+  assert.ok(!reads.isCached());
+});
