@@ -29,7 +29,7 @@ groups:
           summary: The etcd member {{ $labels.instance }} cannot free enough space ({{ $labels.reason }}).
           description: Run etcdctl doctor for the remedy, before writes fail.
           runbook: docs/reference/SPACE.md#automatic-reclaim
-      # A tenant can be refused for only a part of each retention period.
+      # A compaction resets the metric, although the tenant may soon be refused again.
       - alert: EtcdTenantWritesRefused
         expr: max_over_time(etcd_tenant_writes_refused[5m]) > 0
         labels:

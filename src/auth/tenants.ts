@@ -154,7 +154,7 @@ export class Tenants {
     if (tenant === undefined) return undefined;
     const advice = `revoke the roles of user ${JSON.stringify(user)} first`;
     return precondition(
-      `a user of tenant ${tenant.name} cannot have another role; ${advice}, or, ${readerAdvice(tenant)}`,
+      `a user of tenant ${tenant.name} cannot have another role; ${advice} (${readerAdvice(tenant)})`,
     );
   }
 

@@ -212,8 +212,8 @@ function costOf(
 function shortageError({ name }: Tenant, shortage: Shortage): EtcdError {
   const detail =
     shortage === 'history'
-      ? `: tenant ${name} has too much history for the space that is left; retry later, or have root compact it`
-      : '; root must compact it or raise its quota';
+      ? `: tenant ${name} has too much history for the space that is left; retry later, or ask an administrator to compact the database`
+      : '; root must compact it or raise --quota-backend-bytes';
   return rejectionError(Code.resourceExhausted, TENANT_NO_SPACE + detail, 'tenantQuota');
 }
 

@@ -2,6 +2,7 @@
 // loop: pages sorted, adjacent ones joined up to 256 KiB, two reads in flight (more push a WAL
 // write to 7 ms). Only a page's own header says how long it is, so reads assume that leaves are as
 // long as the longest recent one, and a longer leaf is read again.
+// An urgent prefetch may have more reads in flight. read-slots.ts bounds those of all prefetches.
 //
 // Clients often list the same keys at once, so a prefetch waits for a read of the same page that is in
 // flight, and then reads only what is still missing.
