@@ -43,23 +43,27 @@ class Lifecycle {
     const { member, client } = this;
     const rows: Rows = {};
     await using filler = patientClient(member);
-    rows.fill = await this.besideWriter(() => fill(filler, keys, OBJECT));
+    const record = (step: string, figures: Figures): void => {
+      rows[step] = figures;
+      // The table follows much later, and not at all if a step fails.
+      console.log(`  ${member.kind.name}, ${step}: ${JSON.stringify(figures)}`);
+    };
+    record('fill', await this.besideWriter(() => fill(filler, keys, OBJECT)));
     await fill(filler, Math.ceil(keys / 20), OBJECT);
     const { revision } = await client.kv.put('writer', '');
-    rows.compaction = await this.besideWriter(() =>
-      client.kv.compact(revision, { physical: true }),
-    );
-    rows.defragmentation = await this.besideWriter(() => client.rpc.maintenance.defragment({}));
-    rows['new member'] = await this.addMember();
+    const compact = (): Promise<unknown> => client.kv.compact(revision, { physical: true });
+    record('compaction', await this.besideWriter(compact));
+    record('defragmentation', await this.besideWriter(() => client.rpc.maintenance.defragment({})));
+    record('new member', await this.addMember());
     await member.kill9();
-    rows['restart after `kill -9`'] = await this.measure(() => this.start());
+    record('restart after `kill -9`', await this.measure(() => this.start()));
     await member.kill9();
     member.evictDatabase();
     // These caches of etcd-ts are not synced.
     for (const name of ['index', 'checksums'])
       rmSync(join(member.dataDir, 'member', name), { recursive: true, force: true });
-    rows['restart after a power loss'] = await this.measure(() => this.start());
-    rows.restore = await this.restore();
+    record('restart after a power loss', await this.measure(() => this.start()));
+    record('restore', await this.restore());
     await using reader = patientClient(member);
     assert.equal(await reader.kv.count({ prefix: '/registry/' }), keys);
     client.close();
