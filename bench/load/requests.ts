@@ -100,6 +100,18 @@ export function rangeRandom(count: number): RequestShape {
 export const FILL_ROWS: () => RequestShape = () => put(scatteredKeys());
 export const PUT_RANDOM: () => RequestShape = () => put(randomKeys());
 
+/** Random keys, with consecutive pieces of `pool` as their values. */
+export function putFrom(pool: Buffer): RequestShape {
+  const writeKey = randomKeys();
+  const valueAt = put(undefined).message.length - VALUE.length;
+  let offset = 0;
+  return put((target, at) => {
+    writeKey(target, at);
+    offset = (offset + VALUE.length) % (pool.length - VALUE.length);
+    pool.copy(target, at + valueAt, offset, offset + VALUE.length);
+  });
+}
+
 export function rangeOne(serializable: boolean): RequestShape {
   const message = encodeRangeRequest(newRangeRequest({ key: EIGHT, serializable }));
   return { path: RANGE, message, vary: scatteredKeys() };

@@ -2,22 +2,28 @@
 // directory on the member's own disk.
 //
 //   --rounds N   3      --seconds N   of each load; 4      --mebibytes N   database size; 2048
+//   --compression     only the rows of --backup-compress
 
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt, randomUUID } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { BACKUP_SURVEY_MS } from '../../src/base/limits.js';
 import { Client } from '../../src/client/client.js';
-import { etcdutlBackup, untilArchived } from '../../test/harness/backup-archive.js';
+import { readHistories } from '../../src/restore/archive-reader.js';
+import { dataBytesOf } from '../../src/storage/archive/names.js';
+import { archiveAt, etcdutlBackup, untilArchived } from '../../test/harness/backup-archive.js';
 import { dataFolder, parseFlags } from '../load/command-line.js';
 import type { Figures } from '../load/figures-table.js';
 import { Load } from '../load/generator.js';
-import { FILL_ROWS, PUT_RANDOM } from '../load/requests.js';
+import { FILL_ROWS, PUT_RANDOM, putFrom } from '../load/requests.js';
 import { kindsOf, mediansOf, onServer } from '../load/scene-bench.js';
 import type { ServerProcess } from '../load/server-process.js';
 
 const MIB = 1_048_576;
+/** Larger than a compressed block, so that no value repeats within one. */
+const POOL_BYTES = 4 * MIB;
 const WARM_UP_MS = 1500;
 const PEAK = { connections: 10, streams: 100 };
 const { values } = parseFlags({
@@ -25,6 +31,7 @@ const { values } = parseFlags({
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '4' },
     mebibytes: { type: 'string', default: '2048' },
+    compression: { type: 'boolean', default: false },
   },
 });
 const loadMs = 1000 * Number(values.seconds);
@@ -41,10 +48,11 @@ function clear(): void {
 function withServer<Result>(
   hasBackup: boolean,
   use: (server: ServerProcess) => Promise<Result>,
+  isCompressed = false,
 ): Promise<Result> {
   const flags = [
     `--quota-backend-bytes=${8192 * MIB}`,
-    ...(hasBackup ? [`--backup-url=${url}`, keyFlag] : []),
+    ...(hasBackup ? [`--backup-url=${url}`, keyFlag, `--backup-compress=${isCompressed}`] : []),
   ];
   return onServer(flags, use)(kindsOf({}, false)[0], folder);
 }
@@ -101,19 +109,24 @@ async function putAndRestore(
 }
 
 /** The same number of puts on a restarted server; with a backup, during its base upload. */
-function peakMebibytes(hasBackup: boolean): Promise<number> {
-  return withServer(hasBackup, async (server) => {
-    server.forgetPeak();
-    const load = new Load(server.clientPort, {
-      ...PEAK,
-      request: FILL_ROWS(),
-      requestsMax: 75 * loadMs,
-    });
-    await load.finished;
-    load.close();
-    if (hasBackup) await untilArchived(url, 1);
-    return server.peakBytes() / MIB;
-  });
+function peakMebibytes(hasBackup: boolean, isCompressed = false): Promise<number> {
+  rmSync(new URL(url), { recursive: true, force: true });
+  return withServer(
+    hasBackup,
+    async (server) => {
+      server.forgetPeak();
+      const load = new Load(server.clientPort, {
+        ...PEAK,
+        request: FILL_ROWS(),
+        requestsMax: 75 * loadMs,
+      });
+      await load.finished;
+      load.close();
+      if (hasBackup) await untilArchived(url, 1);
+      return server.peakBytes() / MIB;
+    },
+    isCompressed,
+  );
 }
 
 async function measureSpeed(): Promise<void> {
@@ -154,9 +167,63 @@ async function measureMemory(): Promise<void> {
   const on = await peakMebibytes(true);
   const title = `Peak RSS in MiB, ${values.mebibytes} MiB database, base upload under load`;
   console.log(`| ${title} | ${off.toFixed(0)} | ${on.toFixed(0)} | ≤ 128 more |`);
+  const compressed = await peakMebibytes(true, true);
+  console.log(`| The same with --backup-compress | | ${compressed.toFixed(0)} | |`);
+}
+
+/** Service registrations, with random IDs, addresses and times. */
+function jsonPool(): Buffer {
+  const record = (): string =>
+    JSON.stringify({
+      id: randomUUID(),
+      service: `service-${randomInt(200)}`,
+      address: `10.0.${randomInt(256)}.${randomInt(256)}:8080`,
+      labels: { environment: 'production', zone: `eu-west-1${'abc'[randomInt(3)]}` },
+      health: { status: 'passing', checkedAt: new Date(Date.now() - randomInt(60_000)) },
+      weight: randomInt(100),
+    });
+  return Buffer.from(Array.from({ length: POOL_BYTES / 256 }, record).join(''));
+}
+
+/** Lasts for at least one survey, so that the uploader also reads its segments back. */
+async function putValues(pool: Buffer, isCompressed: boolean): Promise<Figures> {
+  clear();
+  const measure = async ({ clientPort }: ServerProcess): Promise<number> => {
+    await untilArchived(url, 1);
+    const load = new Load(clientPort, { ...PEAK, request: putFrom(pool) });
+    await sleep(WARM_UP_MS);
+    load.reset();
+    await sleep(Math.max(loadMs, BACKUP_SURVEY_MS + WARM_UP_MS));
+    const { perSecond } = load.figures();
+    load.close();
+    return perSecond;
+  };
+  const puts = await withServer(true, measure, isCompressed);
+  const histories = await readHistories(archiveAt(url));
+  if (histories.length > 1) throw new Error('the backup did not keep up');
+  const { segments } = histories[0].ranges[0];
+  const storedBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  return { puts, size: storedBytes / segments.reduce((sum, each) => sum + dataBytesOf(each), 0) };
+}
+
+async function measureCompression(title: string, pool: Buffer): Promise<void> {
+  const runs: Figures[][] = [[], []];
+  for (let round = 0; round < Number(values.rounds); round++) {
+    for (const side of [round % 2, 1 - (round % 2)])
+      runs[side].push(await putValues(pool, side === 1));
+  }
+  const [off, on] = runs.map(mediansOf);
+  const rate = `${on.puts.toFixed(0)} (${(on.puts / off.puts).toFixed(2)})`;
+  console.log(`| Puts/s, ${title} | ${off.puts.toFixed(0)} | ${rate} | ratio ≥ 0.9 |`);
+  console.log(`| Relative size of those segments | 1 | ${on.size.toFixed(2)} | |`);
 }
 
 writeFileSync(join(root, 'key'), randomBytes(32).toString('hex'));
-console.log('| Measurement | No backup | Backup | Target |\n|---|---|---|---|');
-await measureSpeed();
-await measureMemory();
+console.log('| Measurement | Backup | With --backup-compress | Target |\n|---|---|---|---|');
+await measureCompression('256 bytes of JSON', jsonPool());
+await measureCompression('256 random bytes', randomBytes(POOL_BYTES));
+if (!values.compression) {
+  console.log('\n| Measurement | No backup | Backup | Target |\n|---|---|---|---|');
+  await measureSpeed();
+  await measureMemory();
+}

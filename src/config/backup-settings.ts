@@ -11,6 +11,7 @@ export function backupOptions(read: OptionReader): BackupOptions | undefined {
   return {
     url: read.text('backup-url'),
     keyFile: read.text('backup-key-file'),
+    isCompressed: read.boolean('backup-compress'),
     snapshotIntervalMs: read.durationMs('backup-snapshot-interval'),
     retentionMs: read.durationMs('backup-retention'),
     bufferBytes: BACKUP_BUFFER_BYTES,

@@ -44,6 +44,7 @@ export interface BackupOptions {
   readonly url: string;
   /** Empty: no encryption. */
   readonly keyFile: string;
+  readonly isCompressed: boolean;
   readonly snapshotIntervalMs: number;
   /** 0 keeps everything. */
   readonly retentionMs: number;

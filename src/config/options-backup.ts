@@ -18,6 +18,13 @@ export const BACKUP_OPTIONS = optionRows([
     help: 'File with one 256-bit key per line. The first key encrypts the backup.',
   },
   {
+    name: 'backup-compress',
+    isExtension: true,
+    type: 'bool',
+    standard: 'false',
+    help: 'Compress the backup. Releases before 0.8.0 then refuse the archive.',
+  },
+  {
     name: 'backup-snapshot-interval',
     isExtension: true,
     type: 'duration',

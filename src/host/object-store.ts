@@ -1,4 +1,4 @@
-// What continuous backup needs from the host: a store of immutable objects, and a cipher.
+// What continuous backup needs from the host: a store of immutable objects, a cipher and a compressor.
 
 /** A problem with a backup target, archive or key. The message is written for the operator. */
 export class BackupError extends Error {
@@ -52,9 +52,17 @@ export interface Cipher {
   decrypt(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Uint8Array | undefined;
 }
 
+/** Brotli. The input must not change until `done`. An error is never about the input. */
+export interface Compressor {
+  compress(plain: Uint8Array, done: StoreDone<Uint8Array>): void;
+  /** Yields undefined if the input is invalid, or would expand beyond `bytesMax`. */
+  decompress(packed: Uint8Array, bytesMax: number, done: StoreDone<Uint8Array | undefined>): void;
+}
+
 /** Both methods throw BackupError. */
 export interface Backups {
   readonly cipher: Cipher;
+  readonly compressor: Compressor;
   /** Validates the URL without contacting the target. */
   openStore(url: string): ObjectStore;
   readKeys(path: string): Uint8Array[];

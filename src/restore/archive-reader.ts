@@ -7,10 +7,17 @@ import {
   type StoreDone,
   type StoredObject,
 } from '../host/object-store.js';
+import type { TakePart } from '../storage/archive/blocks.js';
 import { damaged, HEADER_BYTES, keyFor, type Sealing } from '../storage/archive/envelope.js';
 import { listSegments, listTimelines } from '../storage/archive/listing.js';
-import type { Segment, Timeline, TimelineSettings } from '../storage/archive/names.js';
-import { type Keyring, ObjectDecoder } from '../storage/archive/object-decoder.js';
+import {
+  dataBytesOf,
+  type Segment,
+  type Timeline,
+  type TimelineSettings,
+} from '../storage/archive/names.js';
+import type { Keyring } from '../storage/archive/object-decoder.js';
+import { readObject } from '../storage/archive/object-reading.js';
 import { type ChangeRecord, readRecords } from '../storage/archive/records.js';
 import { type History, historyOf } from './history.js';
 
@@ -125,7 +132,9 @@ export async function readBase(
   await download(archive, base, (part) => {
     write(part, offset);
     offset += part.length;
-    archive.progress(`read ${Math.floor((100 * offset) / base.sizeBytes)} % of the base snapshot`);
+    archive.progress(
+      `read ${Math.floor((100 * offset) / dataBytesOf(base))} % of the base snapshot`,
+    );
   });
 }
 
@@ -143,11 +152,11 @@ export async function* readSegments(
       ahead.length < PREFETCH_OBJECTS &&
       aheadBytes < 4 * READ_BYTES
     ) {
-      aheadBytes += segments[next].sizeBytes;
+      aheadBytes += dataBytesOf(segments[next]);
       ahead.push(readWhole(archive, segments[next++]).catch(asProblem));
     }
     const object = await ahead.splice(0, 1)[0];
-    aheadBytes -= segment.sizeBytes;
+    aheadBytes -= dataBytesOf(segment);
     if (object instanceof BackupError) yield [segment, object];
     else {
       const records = readRecords(object.payload);
@@ -168,19 +177,24 @@ async function readWhole(archive: Archive, object: StoredObject): Promise<WholeO
   return { payload: concatBytes(parts), sealing };
 }
 
-async function download(
+/** An exception of `take`, as for a full disk, ends the download. */
+function download(
   archive: Archive,
-  { name, sizeBytes }: StoredObject,
+  object: StoredObject,
   take: (part: Uint8Array) => void,
 ): Promise<Sealing> {
-  const { store, crypto, cipher } = archive;
-  const decoder = new ObjectDecoder(archive, name, take);
-  for (let offset = 0; offset < sizeBytes; ) {
-    const length = Math.min(READ_BYTES, sizeBytes - offset);
-    const bytes = await resultOf<Uint8Array>((done) => store.read(name, offset, length, done));
-    decoder.push(bytes);
-    offset += bytes.length;
-  }
-  decoder.end();
-  return { crypto, cipher, key: decoder.key };
+  const source = { store: archive.store, keyring: archive, readBytes: READ_BYTES };
+  return new Promise((resolve, reject) => {
+    const takePart: TakePart = (part, next) => {
+      try {
+        take(part);
+      } catch (error) {
+        return reject(error);
+      }
+      next(undefined);
+    };
+    readObject(source, object, takePart, (result) =>
+      result instanceof BackupError ? reject(result) : resolve(result),
+    );
+  });
 }

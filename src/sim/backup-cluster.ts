@@ -6,7 +6,9 @@ import { foundingMembers } from '../cluster/founding.js';
 import { clusterIdOf } from '../cluster/identity.js';
 import type { BackupOptions, MemberOptions } from '../config/member-options.js';
 import type { Host } from '../host/host.js';
+import { blockingBrotli } from '../host/node/backup/brotli.js';
 import { nodeCipher as cipher } from '../host/node/backup/node-backups.js';
+import type { Compressor } from '../host/object-store.js';
 import { type Archive, readHistories } from '../restore/archive-reader.js';
 import type { Workspace } from '../restore/base-check.js';
 import type { Range } from '../restore/history.js';
@@ -28,10 +30,12 @@ import { SimDrive } from './world/sim-drive.js';
 const DEFAULTS: BackupOptions = {
   url: 'sim://',
   keyFile: '',
+  isCompressed: false,
   snapshotIntervalMs: 3_600_000,
   retentionMs: 0,
   bufferBytes: 262_144,
 };
+const COMPRESSION_MS_MAX = 20;
 const DATABASE_PATH = '/restored.db';
 
 export interface Restored {
@@ -54,6 +58,8 @@ export class BackupCluster extends ClientCluster {
   readonly bucket = new SimBucket(this.world);
   private readonly restorer = this.newHost('restorer');
   private restorations = 0;
+  /** The default for the members' options. */
+  isCompressed = DEFAULTS.isCompressed;
   /** A simulated key is its file's name. */
   restoreKeys: readonly string[] = [];
 
@@ -73,10 +79,15 @@ export class BackupCluster extends ClientCluster {
     }),
     backups: {
       cipher,
+      compressor: this.compressorOf(host),
       openStore: () => this.bucket.connect(host, name),
       readKeys: (path) => [utf8(this.keyOverrides.get(name) ?? path)],
     },
   });
+
+  compressorOf({ timers, random }: Host): Compressor {
+    return blockingBrotli((run) => timers.after(1 + random.below(COMPRESSION_MS_MAX), run));
+  }
 
   /** The correct time. */
   get wallMs(): number {
@@ -95,6 +106,7 @@ export class BackupCluster extends ClientCluster {
       store: this.bucket.connect(this.restorer, 'restorer'),
       crypto: this.restorer.crypto,
       cipher,
+      compressor: this.compressorOf(this.restorer),
       keys: this.restoreKeys.map(utf8),
       progress: () => undefined,
       warn: (message) => this.trace(message),
@@ -180,7 +192,7 @@ export class BackupCluster extends ClientCluster {
 
   /** The options with which members back up. */
   backupOptions(options: Partial<BackupOptions>): BackupOptions {
-    return { ...DEFAULTS, ...options };
+    return { ...DEFAULTS, isCompressed: this.isCompressed, ...options };
   }
 
   override run(script: () => Promise<void>): Promise<void> {

@@ -1,6 +1,7 @@
 // Backup archives of every format version must keep restoring. Never rewrite these fixtures.
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -16,7 +17,7 @@ import { ROOT } from '../harness/oracles.js';
 const FIXTURES = join(ROOT, 'test', 'compatibility', 'archives');
 const STATES = ['', 'k=first', 'k=second', 'k=second leased=v', 'leased=v'];
 
-for (const name of ['v1-plain', 'v1-encrypted']) {
+for (const name of ['v1-plain', 'v1-encrypted', 'v2-plain', 'v2-encrypted']) {
   test(`the archive ${name} restores each of its revisions`, async (t) => {
     const keyFile = name.endsWith('encrypted') ? join(FIXTURES, 'test-key.txt') : undefined;
     const archive = archiveAt(pathToFileURL(join(FIXTURES, name)).href, keyFile);
@@ -36,3 +37,11 @@ for (const name of ['v1-plain', 'v1-encrypted']) {
     }
   });
 }
+
+test('a compressed base in place of a snapshot gets advice', async () => {
+  const folder = join(FIXTURES, 'v2-plain');
+  const [{ timeline }] = await readHistories(archiveAt(pathToFileURL(folder).href));
+  const args = ['snapshot', 'status', join(folder, timeline.bases[0].name)];
+  const { stderr } = spawnSync(join(ROOT, 'bin', 'etcdutl'), args, { encoding: 'utf8' });
+  assert.match(stderr, /one object of a backup archive, so run "etcdutl backup restore"/);
+});

@@ -48,7 +48,7 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
   for (const [name, points] of Object.entries(recorded.archives)) {
     const archiveIn = (path) => ({
       url: pathToFileURL(path(name)).href,
-      keyFlags: name === 'encrypted' ? [`--backup-key-file=${path('backup.key')}`] : [],
+      keyFlags: name.endsWith('encrypted') ? [`--backup-key-file=${path('backup.key')}`] : [],
     });
     const restoredKeys = async (t, { url, keyFlags }, ...flags) => {
       const dataDir = join(temporaryFolder(t, 'restored'), 'data');
@@ -75,6 +75,7 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
       const path = unpacked(t);
       const { url, keyFlags } = archiveIn(path);
       const flags = [`--backup-url=${url}`, '--backup-retention=0', ...keyFlags];
+      if (name.startsWith('compressed')) flags.push('--backup-compress');
       const member = await startServer(t, { dataDir: path(`${name}-member`), flags });
       const { timeline, revision } = points.at(-1);
       etcdctl(member, 'put', 'app/last', 'upgraded');

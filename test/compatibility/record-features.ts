@@ -14,7 +14,8 @@ import {
 } from '../harness/stored-data.js';
 import { until } from '../harness/eventually.js';
 
-export async function recordFeatures(recording) {
+export async function recordFeatures(recording, version) {
+  const compresses = version.localeCompare('0.8.0', 'en', { numeric: true }) >= 0;
   writeFileSync(recording.path('backup.key'), randomBytes(32).toString('hex'));
   return {
     tenants: await recordTenants(recording),
@@ -23,6 +24,7 @@ export async function recordFeatures(recording) {
       encrypted: await recordTimeline(recording, 'encrypted', 1, [
         `--backup-key-file=${recording.path('backup.key')}`,
       ]),
+      ...(compresses && (await recordCompressed(recording))),
     },
     exported: await recordExport(recording),
     migration: await recordMigration(recording),
@@ -55,7 +57,7 @@ async function recordTenants(recording) {
 }
 
 /** The cluster is restored to its first recorded point, and continues at the same URL. */
-async function recordTwoTimelines(recording, name) {
+async function recordTwoTimelines(recording, name, laterFlags = []) {
   const first = await recordTimeline(recording, name, 1, []);
   const dataDir = recording.path(`${name}-member`);
   rmSync(dataDir, { recursive: true });
@@ -65,13 +67,25 @@ async function recordTwoTimelines(recording, name) {
     ...[`--data-dir=${dataDir}`, '--bump-revision=1000', '--mark-compacted', '--name=m1'],
     ...[`--initial-cluster=m1=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
   );
-  return [...first, ...(await recordTimeline(recording, name, 2, []))];
+  return [...first, ...(await recordTimeline(recording, name, 2, laterFlags))];
+}
+
+/** The mixed archive begins uncompressed. */
+async function recordCompressed(recording) {
+  const key = `--backup-key-file=${recording.path('backup.key')}`;
+  const name = 'compressed-encrypted';
+  return {
+    'compressed-mixed': await recordTwoTimelines(recording, 'compressed-mixed', [
+      '--backup-compress',
+    ]),
+    [name]: await recordTimeline(recording, name, 1, ['--backup-compress', key]),
+  };
 }
 
 /** Returns two points: one before the last base snapshot, and the end, which is after it. */
-async function recordTimeline(recording, name, timeline, keyFlags) {
+async function recordTimeline(recording, name, timeline, moreFlags) {
   const url = urlOf(recording, name);
-  const flags = [`--backup-url=${url}`, '--backup-snapshot-interval=3s', ...keyFlags];
+  const flags = [`--backup-url=${url}`, '--backup-snapshot-interval=3s', ...moreFlags];
   const member = await recording.start(`${name}-member`, ...flags);
   const nextBase = (from) => member.untilLogged(/uploaded base snapshot/, 60_000, from);
   const point = () => {

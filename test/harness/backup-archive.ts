@@ -11,13 +11,14 @@ import { ROOT } from './oracles.js';
 import { until } from './eventually.js';
 
 export function archiveAt(url: string, keyFile?: string): Archive {
-  const { openStore, readKeys, cipher } = createNodeBackups();
+  const { openStore, readKeys, cipher, compressor } = createNodeBackups();
   const keys = keyFile === undefined ? [] : readKeys(keyFile);
   return {
     url,
     store: openStore(url),
     crypto: createNodeCrypto(),
     cipher,
+    compressor,
     keys,
     progress: () => undefined,
     warn: assert.fail,

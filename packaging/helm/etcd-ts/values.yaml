@@ -89,6 +89,8 @@ backup:
   envSecret: ''
   # A secret whose entry "key" encrypts the archive.
   keySecret: ''
+  # Recommended. Needs an image of 0.8.0 or later, also to restore.
+  compress: false
 
 # Starts a new cluster from a surviving volume, a snapshot file or the backup, and keeps the old data.
 recovery:

@@ -1,6 +1,7 @@
 // Opens the archive that a command line names, and reads the point that it asks for.
 
 import { parseTime } from '../../host/calendar.js';
+import { blockingBrotli } from '../../host/node/backup/brotli.js';
 import { createNodeBackups } from '../../host/node/backup/node-backups.js';
 import { createNodeCrypto } from '../../host/node/node-crypto.js';
 import { type Archive, asProblem, readHistories } from '../../restore/archive-reader.js';
@@ -52,6 +53,7 @@ export function openArchive(
     store: backups.openStore(url),
     crypto: createNodeCrypto(),
     cipher: backups.cipher,
+    compressor: blockingBrotli(setImmediate),
     keys: keyFile === '' ? [] : backups.readKeys(keyFile),
     progress: (state) => progress.tell(state),
     warn(message) {

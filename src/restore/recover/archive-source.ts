@@ -1,10 +1,11 @@
 // Reads a backup archive as a source of a recovery. Problems throw BackupError.
 
-import { concatBytes } from '../../base/bytes.js';
+import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
 import { BackupError } from '../../host/object-store.js';
 import type { Base } from '../../storage/archive/names.js';
+import { readObject } from '../../storage/archive/object-reading.js';
 import { decodeStamp, entryCrc, type History } from '../../storage/bolt/history-stamp.js';
-import { type Archive, asProblem, readBase, readSegments } from '../archive-reader.js';
+import { type Archive, readSegments } from '../archive-reader.js';
 import type { History as TimelineHistory, Range } from '../history.js';
 import { type Goal, selectRange } from '../selection.js';
 import { type Source, samplesOfStamp } from './source.js';
@@ -18,8 +19,6 @@ export interface ArchiveSource extends Source {
   readonly goal: Goal;
 }
 
-/** More than one encrypted chunk. */
-const HEAD_BYTES = 2 * 1_048_576;
 const META_BYTES = 1024;
 
 export async function readArchive(
@@ -73,10 +72,12 @@ export async function readArchive(
   };
 }
 
-/** The download is cut short, and so fails its checksum. The stamp has one of its own. */
+/** Reads only the first part, and so not the checksum. The stamp has one of its own. */
 async function stampOf(archive: Archive, base: Base): Promise<History> {
-  const head = { ...base, sizeBytes: Math.min(base.sizeBytes, HEAD_BYTES) };
-  const parts: Uint8Array[] = [];
-  await readBase(archive, head, (bytes) => parts.push(bytes)).catch(asProblem);
-  return decodeStamp(concatBytes([...parts, new Uint8Array(META_BYTES)]));
+  const head = await new Promise<Uint8Array>((resolve) =>
+    readObject({ store: archive.store, keyring: archive }, base, resolve, () =>
+      resolve(EMPTY_BYTES),
+    ),
+  );
+  return decodeStamp(concatBytes([head, new Uint8Array(META_BYTES)]));
 }

@@ -4,8 +4,16 @@
 
 import type { IncrementalHash } from '../../host/host.js';
 import { BackupError, type StoreDone, type Upload } from '../../host/object-store.js';
+import { BlockWriter } from '../../storage/archive/blocks.js';
 import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
-import { type Base, baseName, type Point, type Predecessor } from '../../storage/archive/names.js';
+import {
+  type Base,
+  baseName,
+  compressedName,
+  isCompressedTimeline,
+  type Point,
+  type Predecessor,
+} from '../../storage/archive/names.js';
 import type { RootPin } from '../../storage/backend/backend.js';
 import type { Ancestry } from './ancestry.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
@@ -19,6 +27,7 @@ interface Stream {
   readonly pin: RootPin;
   readonly point: Point;
   readonly upload: Upload;
+  readonly blocks: BlockWriter | undefined;
   readonly envelope: Envelope | undefined;
   readonly sum: IncrementalHash;
   readonly piece: Uint8Array;
@@ -108,23 +117,26 @@ export class BaseUpload {
   }
 
   private open(timelineId: string, pin: RootPin, point: Point & Pick<Base, 'predecessor'>): Stream {
-    const { store, sealing } = this.target;
+    const { store, sealing, keyring } = this.target;
     const nonce = this.target.nonce();
-    const name = baseName(timelineId, { ...point, nonce }, sealing.key !== undefined);
+    const isCompressed = isCompressedTimeline(timelineId);
+    const plainName = baseName(timelineId, { ...point, nonce }, sealing.key !== undefined);
+    const name = isCompressed ? compressedName(plainName, pin.sizeBytes + SHA256_BYTES) : plainName;
     this.upload = store.create(name, pin.sizeBytes);
     return {
       timelineId,
       pin,
       point,
       upload: this.upload,
-      envelope: sealing.key && new Envelope(sealing, name),
+      blocks: isCompressed ? new BlockWriter(keyring.compressor) : undefined,
+      envelope: isCompressed || sealing.key ? new Envelope(sealing, name) : undefined,
       sum: sealing.crypto.sha256(),
       piece: new Uint8Array(Math.min(pin.sizeBytes, FRAME_BYTES) + SHA256_BYTES),
     };
   }
 
   private send(stream: Stream, offset: number): void {
-    const { timelineId, pin, point, upload, envelope, sum, piece } = stream;
+    const { pin, blocks, sum, piece } = stream;
     if (this.endIfCanceled()) return;
     pin.read(piece.subarray(0, -SHA256_BYTES), offset, (bytes) => {
       if (this.endIfCanceled()) return;
@@ -132,17 +144,32 @@ export class BaseUpload {
       sum.update(bytes);
       if (isLast) piece.set(sum.digest(), bytes.length);
       const payload = isLast ? piece.subarray(0, bytes.length + SHA256_BYTES) : bytes;
-      const write = (): void => {
-        if (this.endIfCanceled()) return;
-        if (isLast) this.ancestry.remember(point);
-        upload.write(envelope?.seal(payload, isLast) ?? [payload], isLast, (error) => {
-          if (error !== undefined || isLast) this.end(error ?? point);
-          else this.send(stream, offset + bytes.length);
-        });
+      const store: StoreDone<Uint8Array> = (result) => {
+        if (result instanceof BackupError) {
+          this.upload?.abort();
+          this.end(result);
+        } else if (result.length === 0) this.send(stream, offset + bytes.length);
+        else this.store(stream, result, offset + bytes.length);
       };
-      if (isLast) this.waiting = { timelineId, index: point.index, resume: write };
-      else write();
+      if (blocks === undefined) store(payload);
+      else blocks.push(payload, isLast, store);
     });
+  }
+
+  /** `readBytes` is how much of the database has been read. */
+  private store(stream: Stream, bytes: Uint8Array, readBytes: number): void {
+    const { timelineId, pin, point, upload, envelope } = stream;
+    const isLast = readBytes === pin.sizeBytes;
+    const write = (): void => {
+      if (this.endIfCanceled()) return;
+      if (isLast) this.ancestry.remember(point);
+      upload.write(envelope?.seal(bytes, isLast) ?? [bytes], isLast, (error) => {
+        if (error !== undefined || isLast) this.end(error ?? point);
+        else this.send(stream, readBytes);
+      });
+    };
+    if (isLast) this.waiting = { timelineId, index: point.index, resume: write };
+    else write();
   }
 
   private endIfCanceled(): boolean {

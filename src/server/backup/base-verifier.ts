@@ -11,7 +11,7 @@ import { verificationShortfallBytes } from '../../config/memory-budgets.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
 import type { HashKvResult } from '../../mvcc/hash.js';
 import type { AskPeer } from '../../peer/ports.js';
-import type { Base } from '../../storage/archive/names.js';
+import { type Base, dataBytesOf } from '../../storage/archive/names.js';
 import { isWithheld } from '../../storage/archive/object-reading.js';
 import type { Anchor } from '../../storage/archive/retention.js';
 import { askHashes } from '../maintenance/peer-hashes.js';
@@ -96,19 +96,19 @@ export class BaseVerifier {
     this.scratch.close();
   }
 
-  lackOfMemory({ name, sizeBytes: baseBytes }: Base): BackupError | undefined {
+  lackOfMemory(base: Base): BackupError | undefined {
     const { options, state } = this.member;
     const sizes = {
       indexBytes: state.store.indexBytes,
       databaseBytes: state.backend.sizeBytes(),
-      baseBytes,
+      baseBytes: dataBytesOf(base),
     };
     const shortfallBytes = verificationShortfallBytes(options, sizes);
     if (shortfallBytes === 0) return undefined;
     // The caches take part of a higher limit.
     const wanted = sizeText(options.memoryLimitBytes + 2 * shortfallBytes);
     return new BackupError(
-      `a second key index may not fit in the memory limit of ${sizeText(options.memoryLimitBytes)}; raise the limit to at least ${wanted}, or delete ${name} once a later base snapshot is verified`,
+      `a second key index may not fit in the memory limit of ${sizeText(options.memoryLimitBytes)}; raise the limit to at least ${wanted}, or delete ${base.name} once a later base snapshot is verified`,
     );
   }
 

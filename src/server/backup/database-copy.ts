@@ -13,7 +13,11 @@ import { MEMBER_DEFAULTS, type MemberOptions } from '../../config/member-options
 import type { DiskFile, Host } from '../../host/host.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
 import { DamagedRecord } from '../../mvcc/damaged-record.js';
-import type { ArchiveObject, TimelineSettings } from '../../storage/archive/names.js';
+import {
+  type ArchiveObject,
+  dataBytesOf,
+  type TimelineSettings,
+} from '../../storage/archive/names.js';
 import type { ChangeRecord } from '../../storage/archive/records.js';
 import type { BackendOptions } from '../../storage/backend/backend.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
@@ -70,7 +74,7 @@ export class DatabaseCopy {
       file: this.file,
       logger: log,
       hashSeed: this.host.random.u32(),
-      cacheBytes: Math.min(Math.max(this.base.sizeBytes, CACHE_BYTES_MIN), CACHE_BYTES_MAX),
+      cacheBytes: Math.min(Math.max(dataBytesOf(this.base), CACHE_BYTES_MIN), CACHE_BYTES_MAX),
       ...memory,
       unsafeNoSync: true,
       onFatal: (error: Error) => this.stopWith(error),

@@ -6,11 +6,11 @@
 import { BACKUP_CHECK_MS } from '../../base/limits.js';
 import type { StoreDone } from '../../host/object-store.js';
 import { listSegments } from '../../storage/archive/listing.js';
-import type { Base, Point, Segment } from '../../storage/archive/names.js';
+import { type Base, dataBytesOf, type Point, type Segment } from '../../storage/archive/names.js';
 import { checkObject, isDamage } from '../../storage/archive/object-reading.js';
 import type { BackupTarget } from './target.js';
 
-/** The uploader reads its objects again at an average of 64 KiB and one object per second. */
+/** The uploader reads its objects again at an average of 64 KiB of data and one object per second. */
 const BACKUP_REREAD_BYTES_PER_MS = 65.536;
 const BACKUP_REREAD_OBJECT_MS = 1000;
 
@@ -62,7 +62,8 @@ export class ReadBack {
         checkObject(this.target, object, (error) => {
           if (error !== undefined) return fail(error);
           this.end = object;
-          this.pauseMs += BACKUP_REREAD_OBJECT_MS + object.sizeBytes / BACKUP_REREAD_BYTES_PER_MS;
+          this.pauseMs +=
+            BACKUP_REREAD_OBJECT_MS + dataBytesOf(object) / BACKUP_REREAD_BYTES_PER_MS;
           readAt(at + 1);
         });
       }

@@ -9,7 +9,13 @@ import { type DiskDone, DiskError, type DiskFile, type Host } from '../../host/h
 import { BackupError, type StoreDone } from '../../host/object-store.js';
 import { markOf, type Sealing } from '../../storage/archive/envelope.js';
 import { listSegments } from '../../storage/archive/listing.js';
-import type { Base, Link, Segment, TimelineSettings } from '../../storage/archive/names.js';
+import {
+  type Base,
+  dataBytesOf,
+  type Link,
+  type Segment,
+  type TimelineSettings,
+} from '../../storage/archive/names.js';
 import { isDamage, type ObjectSource, readObject } from '../../storage/archive/object-reading.js';
 import { type ChangeRecord, readRecord, recordEnd } from '../../storage/archive/records.js';
 import { parentOf } from '../../storage/datadir.js';
@@ -56,7 +62,7 @@ export class ScratchDatabase {
     const keys = base.name.endsWith('.enc') ? keyring.keys : [];
     this.source = { store, keyring: { ...keyring, keys } };
     this.clear(() => {
-      const file = this.lackOfSpace(base.sizeBytes) ?? this.create();
+      const file = this.lackOfSpace(dataBytesOf(base)) ?? this.create();
       if (file instanceof BackupError) return done(file);
       this.content = { kind: 'downloading', file };
       this.download(base, file, (error) => {
@@ -149,7 +155,7 @@ export class ScratchDatabase {
     const parts: Uint8Array[] = [];
     const collect = (bytes: Uint8Array, next: StoreDone): void => {
       parts.push(bytes);
-      next(this.lackOfSpace(segment.sizeBytes));
+      next(this.lackOfSpace(dataBytesOf(segment)));
     };
     readObject(this.source, segment, collect, (sealing) => {
       if (sealing instanceof BackupError) return done(sealing);

@@ -47,7 +47,7 @@ export class BackupTarget {
     this.options = options;
     this.store = backups.openStore(options.url);
     this.sealing = { crypto, cipher: backups.cipher, key: keys.at(0) };
-    this.keyring = { crypto, cipher: backups.cipher, keys };
+    this.keyring = { crypto, cipher: backups.cipher, compressor: backups.compressor, keys };
     this.clock = new SteadyClock(clock);
     this.buffer = new ChangeBuffer(this.sealing, options.bufferBytes);
   }

@@ -2,13 +2,18 @@
 //
 // Surveys, segments and clock markers share one lane: ready → busy → ready. After a failure the lane
 // pauses, and resumes with a survey, because a failed upload may have been stored.
+//
+// A member follows a timeline in either form, compressed or not. As the uploader it begins one in its own.
 
 import { assert } from '../../base/assert.js';
 import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
 import { BACKUP_RETRY_MS, BACKUP_SURVEY_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
+import { BlockWriter, COMPRESSED_SEGMENT_BYTES_MAX } from '../../storage/archive/blocks.js';
 import {
+  compressedName,
+  isCompressedTimeline,
   type Link,
   type Point,
   segmentName,
@@ -170,10 +175,17 @@ export class TimelineWriter {
       this.position = { timelineId: id, tip: match.tip, baseMs: knownMs ?? this.latestTime(bases) };
       if (match.hasOtherWriter || !this.isPending) this.onProgress(this.position);
     }
-    role.onSurvey(this.isPending, match?.hasOtherWriter ?? otherKey !== undefined);
+    const isOtherForm =
+      match !== undefined &&
+      isCompressedTimeline(match.timeline.id) !== this.target.options.isCompressed;
+    const hasOtherWriter = match?.hasOtherWriter ?? otherKey !== undefined;
+    // A substitute yields to a new timeline in the other form, or two uploaders would alternate forever.
+    role.onSurvey(this.isPending, hasOtherWriter || (isNew && isOtherForm));
     if (match?.segment !== undefined && role.isActive) this.clockMarkers.compare(match.segment);
+    if (match !== undefined && !isOtherForm) return;
     // A base in flight finishes first, so that even a target that never keeps up receives bases.
-    if (match !== undefined || !role.isActive || this.ports.isUploadingBase()) return;
+    if (!role.isActive || this.ports.isUploadingBase()) return;
+    this.position = undefined;
     catchUp(
       this.member,
       this.task(() => this.beginTimeline(nextNumber)),
@@ -192,7 +204,12 @@ export class TimelineWriter {
     assert(this.position === undefined, 'a member that continues a timeline begins no other');
     const tip = target.buffer.newestPoint();
     if (tip === undefined) return;
-    const id = timelineId(number, hex(member.clusterId), target.nonce());
+    const id = timelineId(
+      number,
+      hex(member.clusterId),
+      target.nonce(),
+      target.options.isCompressed,
+    );
     const { heartbeatIntervalMs, electionTimeoutMs } = member.options;
     const settings: TimelineSettings = { heartbeatIntervalMs, electionTimeoutMs };
     const stored = this.task(() => {
@@ -225,7 +242,18 @@ export class TimelineWriter {
       this.onProgress(position);
     });
     this.ports.ancestry.remember(end);
-    this.put(segmentName(position.timelineId, segment, target.nonce()), payload, stored);
+    const name = segmentName(position.timelineId, segment, target.nonce());
+    if (isCompressedTimeline(position.timelineId) && payload.length <= COMPRESSED_SEGMENT_BYTES_MAX)
+      this.putCompressed(name, payload, stored);
+    else this.put(name, payload, stored);
+  }
+
+  private putCompressed(name: string, payload: Uint8Array, done: StoreDone): void {
+    new BlockWriter(this.target.keyring.compressor).push(payload, true, (blocks) => {
+      if (this.lane.kind === 'closed') return;
+      if (blocks instanceof BackupError) done(blocks);
+      else this.put(compressedName(name, payload.length), blocks, done);
+    });
   }
 
   /** The archive never passes this member's WAL. */

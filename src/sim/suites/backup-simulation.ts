@@ -37,6 +37,7 @@ class BackupSimulation {
 
   constructor({ seed, print }: SessionSimulationOptions) {
     this.cluster = new BackupCluster(seed, print);
+    this.cluster.isCompressed = seed % 2 === 1;
     this.cluster.onPublished = ({ revision, changes }) => {
       if (this.states.has(revision)) return;
       const state = new Map(this.states.get(revision - 1));

@@ -45,6 +45,8 @@ class DisasterSimulation {
   private readonly voters: number;
   private readonly keyFile: string;
   private readonly intervalMs: number;
+  /** Whether --backup-compress changes between the faults, for the members that are configured then. */
+  private readonly mixesForms: boolean;
   private production!: Running;
   /** The production clusters, oldest first. */
   private readonly succession: Life[] = [];
@@ -53,6 +55,8 @@ class DisasterSimulation {
 
   constructor({ seed, print }: SessionSimulationOptions) {
     this.cluster = new DisasterCluster(seed, print);
+    this.cluster.isCompressed = seed % 2 === 1;
+    this.mixesForms = seed % 4 >= 2;
     this.voters = this.below(4) === 0 ? 3 : 1;
     this.intervalMs = this.pick(INTERVALS_MS);
     this.keyFile = this.below(2) === 0 ? 'key' : '';
@@ -81,6 +85,7 @@ class DisasterSimulation {
     await this.foundProduction();
     await this.write();
     for (let i = 0; i < FAULTS; i++) {
+      if (this.mixesForms) this.cluster.isCompressed = !this.cluster.isCompressed;
       await this.pick(faults).call(this);
       if (this.below(3) > 0) await this.write();
       await this.cluster.sleep(SETTLE_MS);

@@ -5,11 +5,15 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   baseName,
+  compressedName,
+  dataBytesOf,
+  isEncrypted,
   markerName,
   parseSegments,
   parseTimelines,
   segmentName,
   startName,
+  timelineId,
 } from './names.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 
@@ -60,6 +64,22 @@ test('a copy of an object with another ending is ignored', () => {
     ].map((name) => stored(name + ending));
     const [{ bases, markers }] = parseTimelines([start, ...copies]);
     assert.deepEqual([bases, markers], [[], []]);
+  });
+  fc.assert(property, SETTINGS);
+});
+
+test('a compressed object has the size of its payload in its name', () => {
+  const id = timelineId(3, 'abc', 'ff', true);
+  const property = fc.property(points, hex(8), time, fc.boolean(), (point, nonce, size, hasKey) => {
+    const plain = [
+      baseName(id, { ...point, nonce }, hasKey),
+      segmentName(id, { ...point, parent: point, writer: 'f1' }, nonce),
+    ];
+    const objects = plain.map((name) => stored(compressedName(name, size)));
+    const [{ bases }] = parseTimelines(objects);
+    const all = [...bases, ...parseSegments(objects), ...plain.map(stored)];
+    assert.deepEqual(all.map(dataBytesOf), [size, size, 1, 1]);
+    assert.deepEqual([id, isEncrypted(bases[0])], ['v2-3-abc-ff', hasKey]);
   });
   fc.assert(property, SETTINGS);
 });

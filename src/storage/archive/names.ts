@@ -60,7 +60,7 @@ export type Statement =
 
 export type Marker = ArchiveObject & Statement;
 
-/** One history without gaps, under one key. */
+/** One history without gaps, under one key and in one format version. */
 export interface Timeline {
   readonly id: string;
   readonly number: number;
@@ -82,14 +82,44 @@ export const TIMELINES = 'timelines/';
 
 const POINT = String.raw`(\d{16})-([\da-f]{16})-(\d{1,16})-(\d{1,15})`;
 const TIMELINE_OBJECT = new RegExp(
-  String.raw`^timelines/(v1-(\d+)-([\da-f]+)-[\da-f]+)/${POINT}-([\da-f]+)\.([\w.-]+)$`,
+  String.raw`^timelines/(v[12]-(\d+)-([\da-f]+)-[\da-f]+)/${POINT}-([\da-f]+)\.([\w.-]+)$`,
 );
-const SEGMENT = new RegExp(String.raw`/${POINT}-(\d+)-([\da-f]{16})-([\da-f]+)-([\da-f]+)\.seg$`);
+const SEGMENT = new RegExp(
+  String.raw`/${POINT}-(\d+)-([\da-f]{16})-([\da-f]+)-([\da-f]+)\.(?:seg|\d{1,15}\.seg\.br)$`,
+);
+const BASE_SUFFIX = /^(db|\d{1,15}\.db\.br)(\.enc)?$/;
+const COMPRESSED_ENDING = /\.(\d+)\.(?:db|seg)\.br(?:\.enc)?$/;
 /** The fields that follow a nonce are hex digits too, so release 0.2.0 reads them as part of it. */
 const NONCE_FIELDS = /^(.{8})(.{16})?(?:(.{8})(.{1,13}))?$/;
 
-export function timelineId(number: number, clusterId: string, nonce: string): string {
-  return `v1-${number}-${clusterId}-${nonce}`;
+/** Releases that cannot decompress refuse a whole archive that has a timeline of version 2. */
+export function timelineId(
+  number: number,
+  clusterId: string,
+  nonce: string,
+  isCompressed = false,
+): string {
+  return `v${isCompressed ? 2 : 1}-${number}-${clusterId}-${nonce}`;
+}
+
+export function isCompressedTimeline(id: string): boolean {
+  return id.startsWith('v2-');
+}
+
+/** The name that a base or segment has if its payload is compressed. */
+export function compressedName(name: string, payloadBytes: number): string {
+  return name.replace(/\.(db|seg)(?=(\.enc)?$)/, `.${payloadBytes}.$1.br`);
+}
+
+/** The size of a compressed object's payload; undefined for any other object. */
+export function expandedBytesOf(name: string): number | undefined {
+  const digits = COMPRESSED_ENDING.exec(name)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/** About how much memory or disk space the object takes once it is read. */
+export function dataBytesOf({ name, sizeBytes }: StoredObject): number {
+  return expandedBytesOf(name) ?? sizeBytes;
 }
 
 export function startName(id: string, point: Point, nonce: string): string {
@@ -140,7 +170,8 @@ export function segmentName(
 }
 
 export function missingSegmentText(id: string, { index, mark }: Link): string {
-  return `${segmentsFrom(id, index)}-${mark}-*.seg is missing`;
+  const ending = isCompressedTimeline(id) ? 'seg.br' : 'seg';
+  return `${segmentsFrom(id, index)}-${mark}-*.${ending} is missing`;
 }
 
 /** Ignores unrelated objects. */
@@ -159,7 +190,7 @@ export function parseTimelines(objects: readonly StoredObject[]): Timeline[] | B
   const timelines = new Map<string, Timeline>();
   for (const object of objects) {
     const version = /^timelines\/v(\d+)-/.exec(object.name)?.[1] ?? '1';
-    if (version !== '1') {
+    if (version !== '1' && version !== '2') {
       return new BackupError(`${object.name} has archive format ${version}; upgrade etcd-ts`);
     }
     const match = TIMELINE_OBJECT.exec(object.name);
@@ -202,7 +233,7 @@ function addObject(timeline: Timeline, stored: StoredObject, fields: readonly st
   else if (kind === 'verified' || kind === 'rejected')
     timeline.verdicts.push({ ...object, kind, baseNonce });
   else if (suffix === 'start') timeline.start = object;
-  else if (suffix === 'db' || suffix === 'db.enc') {
+  else if (BASE_SUFFIX.test(suffix)) {
     const predecessor = previous ? { nonce: previous, ageMs: Number.parseInt(age, 16) } : undefined;
     timeline.bases.push({ ...object, nonce, predecessor });
   }
@@ -236,5 +267,5 @@ function padded(index: number): string {
 
 /** Uses only the name, because members need no permission to read objects. */
 export function isEncrypted({ name }: Base): boolean {
-  return name.endsWith('.db.enc');
+  return name.endsWith('.enc');
 }

@@ -1,18 +1,20 @@
 // Downloads and checks one object, in pieces that are small enough not to delay a member's requests.
 
-import { concatBytes } from '../../base/bytes.js';
 import {
   BackupError,
   type ObjectStore,
   type StoreDone,
   type StoredObject,
 } from '../../host/object-store.js';
+import type { TakePart } from './blocks.js';
 import { FRAME_BYTES, HEADER_BYTES, keyFor, type Sealing } from './envelope.js';
-import { type Keyring, ObjectDecoder } from './object-decoder.js';
+import { type Keyring, ObjectDecoder, orProblem } from './object-decoder.js';
 
 export interface ObjectSource {
   readonly store: ObjectStore;
   readonly keyring: Keyring;
+  /** The size of each request; by default one frame. */
+  readonly readBytes?: number;
 }
 
 /** Whether the object itself is unusable, as opposed to the connection or the permissions. */
@@ -41,49 +43,30 @@ export function checkKey(
   done: StoreDone,
 ): void {
   store.read(name, 0, HEADER_BYTES, (header) => {
-    if (header instanceof BackupError) done(header);
-    else done(errorOf(() => keyFor(keyring.crypto, keyring.keys, name, header)));
+    if (header instanceof BackupError) return done(header);
+    const key = orProblem(() => keyFor(keyring.crypto, keyring.keys, name, header));
+    done(key instanceof BackupError ? key : undefined);
   });
 }
 
 /** The payload that `take` receives is valid only if `done` gets no error. */
 export function readObject(
-  { store, keyring }: ObjectSource,
+  { store, keyring, readBytes = FRAME_BYTES }: ObjectSource,
   { name, sizeBytes }: StoredObject,
-  take: (bytes: Uint8Array, next: StoreDone) => void,
+  take: TakePart,
   done: StoreDone<Sealing>,
 ): void {
   const { crypto, cipher } = keyring;
-  const parts: Uint8Array[] = [];
-  const decoder = new ObjectDecoder(keyring, name, (part) => parts.push(part));
-  const decode = (step: () => void, next: () => void): void => {
-    const error = errorOf(step);
-    const decoded = parts.splice(0);
-    const bytes = decoded.length === 1 ? decoded[0] : concatBytes(decoded);
-    if (error !== undefined) done(error);
-    else if (bytes.length === 0) next();
-    else take(bytes, (failure) => (failure === undefined ? next() : done(failure)));
-  };
-  const finish = (): void => done({ crypto, cipher, key: decoder.key });
+  const decoder = new ObjectDecoder(keyring, name, take);
+  const finish: StoreDone = (error) => done(error ?? { crypto, cipher, key: decoder.key });
   const readFrom = (offset: number): void => {
-    if (offset >= sizeBytes) decode(() => decoder.end(), finish);
+    if (offset >= sizeBytes) decoder.end(finish);
     else {
-      store.read(name, offset, Math.min(FRAME_BYTES, sizeBytes - offset), (bytes) => {
+      store.read(name, offset, Math.min(readBytes, sizeBytes - offset), (bytes) => {
         if (bytes instanceof BackupError) return done(bytes);
-        const next = (): void => readFrom(offset + bytes.length);
-        decode(() => decoder.push(bytes), next);
+        decoder.push(bytes, (error) => (error ? done(error) : readFrom(offset + bytes.length)));
       });
     }
   };
   readFrom(0);
-}
-
-function errorOf(decode: () => void): BackupError | undefined {
-  try {
-    decode();
-    return undefined;
-  } catch (error) {
-    if (error instanceof BackupError) return error;
-    throw error;
-  }
 }

@@ -2,10 +2,12 @@
 // the bytes that were written or none, and offers only ranges whose segments follow each other.
 //
 // Anyone who can write to a plain archive can seal a payload, so the parsers behind the envelope get input too.
+// Each timeline is compressed or not.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { utf8 } from '../../../src/base/bytes.js';
+import { blockingBrotli } from '../../../src/host/node/backup/brotli.js';
 import { nodeCipher as cipher } from '../../../src/host/node/backup/node-backups.js';
 import { createNodeCrypto } from '../../../src/host/node/node-crypto.js';
 import { BackupError } from '../../../src/host/object-store.js';
@@ -18,9 +20,12 @@ import {
 } from '../../../src/restore/archive-reader.js';
 import { momentText } from '../../../src/restore/history.js';
 import { selectRange } from '../../../src/restore/selection.js';
+import { BlockWriter } from '../../../src/storage/archive/blocks.js';
 import { Envelope } from '../../../src/storage/archive/envelope.js';
 import {
   baseName,
+  compressedName,
+  isCompressedTimeline,
   markerName,
   type Segment,
   segmentName,
@@ -32,10 +37,10 @@ import { fuzzAsync, joined, pick, wound } from '../../harness/inputs/inputs.js';
 import { SEED } from '../../harness/run-settings.js';
 
 const crypto = createNodeCrypto();
+const compressor = blockingBrotli((run) => run());
 const NONCE = '0badcafe';
-const DATABASE = utf8('the pages of a database');
+const DATABASE = utf8('the pages of a database'.repeat(9));
 const SETTINGS = ['{"heartbeatIntervalMs":100,"electionTimeoutMs":1000}', 'null', '{}'];
-const IDS = [1, 2].map((number) => timelineId(number, 'c1', NONCE));
 
 const pointAt = (index) => ({
   index,
@@ -45,20 +50,20 @@ const pointAt = (index) => ({
 });
 
 function changesOf(index) {
-  const bytes = new Uint8Array(RECORD_HEADER_BYTES + 3);
-  writeRecord(bytes, 0, { ...pointAt(index), term: 1, data: utf8('put') });
+  const bytes = new Uint8Array(RECORD_HEADER_BYTES + 90);
+  writeRecord(bytes, 0, { ...pointAt(index), term: 1, data: utf8('put'.repeat(30)) });
   return bytes;
 }
 
 /** Names and payloads. */
-function objectsOf(id, isEncrypted, random) {
+function objectsOf(id, ids, isEncrypted, random) {
   const hash = crypto.sha256();
   hash.update(DATABASE);
   const base = joined(DATABASE, hash.digest());
   const statements = [
     { kind: 'released' },
     { kind: 'clock', fromMs: 2000, toMs: 4000 },
-    { kind: pick(['superseded', 'replaced'], random), by: pick(IDS, random) },
+    { kind: pick(['superseded', 'replaced'], random), by: pick(ids, random) },
   ];
   return [
     [
@@ -86,19 +91,35 @@ function mutatedName(name, random) {
   );
 }
 
+function blocksOf(payload) {
+  let blocks = payload;
+  new BlockWriter(compressor).push(payload, true, (bytes) => {
+    blocks = bytes;
+  });
+  return blocks;
+}
+
 function archiveOf(random) {
   const key = random.chance(1, 2) ? new Uint8Array(32).fill(7) : undefined;
   const [stored, payloads] = [new Map(), new Map()];
   const mutate = (value, change) => (random.chance(1, 12) ? change(value, random) : value);
-  for (const [goodName, goodPayload] of IDS.slice(random.below(2)).flatMap((id) =>
-    objectsOf(id, !!key, random),
-  )) {
-    const [name, payload] = [mutate(goodName, mutatedName), mutate(goodPayload, wound)];
-    const sealed = name.endsWith('.db')
-      ? [payload]
-      : new Envelope({ crypto, cipher, key }, name).seal(payload, true);
-    stored.set(name, mutate(joined(...sealed), wound));
-    payloads.set(name, payload);
+  const ids = [1, 2].map((number) => timelineId(number, 'c1', NONCE, random.chance(1, 2)));
+  for (const id of ids.slice(random.below(2))) {
+    for (const [plainName, goodPayload] of objectsOf(id, ids, !!key, random)) {
+      const payload = mutate(goodPayload, wound);
+      const goodName = isCompressedTimeline(id)
+        ? compressedName(plainName, payload.length)
+        : plainName;
+      const name = mutate(goodName, mutatedName);
+      const goodContent = goodName === plainName ? payload : blocksOf(payload);
+      const content = goodName === plainName ? payload : mutate(goodContent, wound);
+      const sealed = name.endsWith('.db')
+        ? [content]
+        : new Envelope({ crypto, cipher, key }, name).seal(content, true);
+      stored.set(name, mutate(joined(...sealed), wound));
+      // Blocks that were changed before the sealing can be a valid form of another payload.
+      if (content === goodContent) payloads.set(name, payload);
+    }
   }
   const objects = [...stored.keys()]
     .sort()
@@ -116,6 +137,7 @@ function archiveOf(random) {
     store,
     crypto,
     cipher,
+    compressor,
     keys: key ? [key] : [],
     progress: ignore,
     warn: ignore,
@@ -141,6 +163,7 @@ async function readRange(archive, { timeline, bases, segments, first, last }) {
     if (changes instanceof BackupError) continue;
     assert.equal(changes.records.length, segment.index - segment.parent.index);
     const payload = archive.payloads.get(segment.name);
+    if (payload === undefined) continue;
     for (const { data } of changes.records)
       assert.ok(Buffer.from(payload).includes(Buffer.from(data)));
   }

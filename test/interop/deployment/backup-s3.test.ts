@@ -103,18 +103,24 @@ test('S3 requests are retried, and errors name their cause', { skip }, async (t)
   );
 });
 
-test('an encrypted base of several parts is restored', { skip }, async (t) => {
-  const url = 's3://bucket/multipart';
-  const member = (await startCluster(t, { binaries: [OUR_ETCD] })).member(0);
-  const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
-  for (let i = 0; i < 12; i++) await client.kv.put(`k${i}`, randomBytes(1_000_000));
-  await member.stop();
-  await member.start([`--backup-url=${url}`, `--backup-key-file=${keyFile}`]);
-  await untilArchived(url, 13);
-  const flags = [`--backup-key-file=${keyFile}`, `--data-dir=${join(folder, 'restored')}`];
-  assert.match(await etcdutlBackup('restore', url, ...flags), /^restored revision 13 /);
-  for (const line of member.logText.trim().split('\n')) assert.match(line, /^\{/);
-});
+for (const form of ['uncompressed', 'compressed']) {
+  test(`an encrypted, ${form} base of several parts is restored`, { skip }, async (t) => {
+    const url = `s3://bucket/${form}`;
+    const member = (await startCluster(t, { binaries: [OUR_ETCD] })).member(0);
+    const client = openClient(t, { endpoints: member.clientUrl, timeoutMs: 60_000 });
+    for (let i = 0; i < 12; i++) await client.kv.put(`k${i}`, randomBytes(1_000_000));
+    await member.stop();
+    await member.start([
+      `--backup-url=${url}`,
+      `--backup-key-file=${keyFile}`,
+      `--backup-compress=${form === 'compressed'}`,
+    ]);
+    await untilArchived(url, 13);
+    const flags = [`--backup-key-file=${keyFile}`, `--data-dir=${join(folder, form)}`];
+    assert.match(await etcdutlBackup('restore', url, ...flags), /^restored revision 13 /);
+    for (const line of member.logText.trim().split('\n')) assert.match(line, /^\{/);
+  });
+}
 
 test('50 random revisions are restored after leader kills and target outages', {
   skip,

@@ -162,6 +162,9 @@ spec:
         {{- if and $backup.url $backup.keySecret }}
         - --backup-key-file=/etc/etcd/backup-key/key
         {{- end }}
+        {{- if and $backup.url $backup.compress }}
+        - --backup-compress
+        {{- end }}
         {{- range $values.extraArgs }}
         - {{ quote . }}
         {{- end }}

@@ -3,6 +3,8 @@
 
 import type { DiskFile } from '../../../host/host.js';
 
+const ARCHIVE_OBJECT = 'the backup format';
+
 /** A name, a signature in latin1, and its offset. */
 const SIGNATURES: readonly (readonly [string, string, number?])[] = [
   ['gzip', '\x1f\x8b\x08'],
@@ -19,6 +21,7 @@ const SIGNATURES: readonly (readonly [string, string, number?])[] = [
   ['age', 'age-encryption.org/'],
   ['openssl enc', 'Salted__'],
   ['PGP', '-----BEGIN PGP MESSAGE'],
+  [ARCHIVE_OBJECT, 'ETCDBAK'],
   // The page ID and the flags of a meta page.
   ['base64', 'AAAAAAAAAAAE'],
 ];
@@ -31,5 +34,7 @@ export function packingOf(file: DiskFile): string | undefined {
 }
 
 export function unpackAdvice(packing: string): string {
+  if (packing === ARCHIVE_OBJECT)
+    return 'it is one object of a backup archive, so run "etcdutl backup restore" with the URL of that archive';
   return `it is packed with ${packing}, so unpack it first`;
 }

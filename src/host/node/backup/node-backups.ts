@@ -1,13 +1,15 @@
-// The host's part of continuous backup on Node.js: the cipher, and the driver for a backup URL.
+// The host's part of continuous backup on Node.js: the cipher, the compressor and the store's driver.
 
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { BackupError, type Backups, type Cipher } from '../../object-store.js';
+import { brotliOn } from './brotli.js';
 import type { FileDriver } from './file-driver.js';
 import { readKeyFile } from './key-file.js';
 import type { S3Driver } from './s3-driver.js';
 import { parseS3Url } from './s3-url.js';
 import { type Enter, type StoreDriver, storeOf } from './store-driver.js';
+import { ZlibThread } from './zlib-thread.js';
 
 const TAG_BYTES = 16;
 
@@ -32,8 +34,10 @@ export const nodeCipher: Cipher = {
 };
 
 export function createNodeBackups(enter: Enter = (run) => run()): Backups {
+  const thread = new ZlibThread();
   return {
     cipher: nodeCipher,
+    compressor: brotliOn((call, done) => thread.run(call, (result) => enter(() => done(result)))),
     openStore: (url) => storeOf(url, driverLoader(url), enter),
     readKeys: readKeyFile,
   };

@@ -307,6 +307,14 @@ test("pods get a service account token only with SASL.md's values", { skip }, as
   assert.deepEqual(await mounts('automountServiceAccountToken=null'), [false, false]);
 });
 
+test('backup.compress applies only to a backup', { skip }, async () => {
+  const compresses = async (values) =>
+    (await voters(values)).template.spec.containers[0].args.includes('--backup-compress');
+  assert.equal(await compresses('backup.url=s3://a,backup.compress=true'), true);
+  assert.equal(await compresses('backup.url=s3://a'), false);
+  assert.equal(await compresses('backup.compress=true'), false);
+});
+
 test('a restore from another archive does not back up to it', { skip }, async () => {
   const { initContainers, containers } = (
     await voters(

@@ -169,8 +169,8 @@ test('a failed restore names the cause and leaves no data directory', async (t) 
   rmSync(path);
   await fails(/\.seg is missing; the nearest restorable point is revision 2 /, plain);
   await assert.rejects(etcdutlBackup('verify', plain), /\.seg is missing/);
-  writeFileSync(join(folder, 'v1-plain', 'timelines', 'v2-future'), '');
-  await fails(/has archive format 2; upgrade/, plain);
+  writeFileSync(join(folder, 'v1-plain', 'timelines', 'v3-future'), '');
+  await fails(/has archive format 3; upgrade/, plain);
 });
 
 test('invalid backup flags prevent the start', async (t) => {

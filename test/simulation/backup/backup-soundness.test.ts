@@ -1,11 +1,12 @@
 // Continuous backup when the uploader's own database is damaged, or comes from an old disk image.
 
 import assert from 'node:assert/strict';
-import { fromUtf8 } from '../../src/base/bytes.js';
-import { BackupError } from '../../src/host/object-store.js';
-import { readHistories } from '../../src/restore/archive-reader.js';
-import { verifyArchive } from '../../src/restore/verify.js';
-import { damageDatabase } from '../../src/sim/faults/database-damage.js';
+import { fromUtf8 } from '../../../src/base/bytes.js';
+import { BackupError } from '../../../src/host/object-store.js';
+import { readHistories } from '../../../src/restore/archive-reader.js';
+import { verifyArchive } from '../../../src/restore/verify.js';
+import { damageDatabase } from '../../../src/sim/faults/database-damage.js';
+import { dataBytesOf } from '../../../src/storage/archive/names.js';
 import { metric, scenario as withChecksums } from './backup-scenario.js';
 
 const SHORT = { snapshotIntervalMs: 5000, retentionMs: 8000, bufferBytes: 32_768 };
@@ -243,8 +244,8 @@ scenario('a base that is too large to verify does not hold up later ones', async
   await cluster.write('v', 20);
   await assertVerdicts(cluster, /^-+v/);
   // The way out that the log names.
-  for (const { name, sizeBytes } of (await cluster.ranges())[0].bases)
-    if (sizeBytes > 100_000) cluster.bucket.objects.delete(name);
+  for (const base of (await cluster.ranges())[0].bases)
+    if (dataBytesOf(base) > 100_000) cluster.bucket.objects.delete(base.name);
   await cluster.write('v', 1, 40_000);
   await assertVerdicts(cluster, /^v{1,4}-?$/);
 });

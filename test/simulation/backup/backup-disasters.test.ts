@@ -1,8 +1,8 @@
 // Continuous backup in disasters: wrong clocks, drills, lost disks, damaged objects and wrong keys.
 
 import assert from 'node:assert/strict';
-import { readHistories } from '../../src/restore/archive-reader.js';
-import { verifyArchive } from '../../src/restore/verify.js';
+import { readHistories } from '../../../src/restore/archive-reader.js';
+import { verifyArchive } from '../../../src/restore/verify.js';
 import { metric, scenario } from './backup-scenario.js';
 
 const HOUR_MS = 3_600_000;
@@ -11,6 +11,8 @@ const SHORT = { snapshotIntervalMs: 5000, retentionMs: 20_000 };
 
 const namesOf = (cluster, part = '') =>
   [...cluster.bucket.objects.keys()].filter((name) => name.includes(part));
+const namesIn = (cluster, timeline) =>
+  namesOf(cluster, `/v${cluster.isCompressed ? 2 : 1}-${timeline}-`);
 
 function warningsOf(cluster): string[] {
   const warnings: string[] = [];
@@ -191,14 +193,14 @@ for (const writes of [0, 30]) {
     await cluster.destroy(cluster.members[1]);
     await cluster.write('later', writes, 100);
     await cluster.sleep(2000);
-    const candidates = /choose one.*\n.*v1-1-.*revision 1 .*\n.*v1-2-.*revision 1000000006 /;
+    const candidates = /choose one.*\n.*v\d-1-.*revision 1 .*\n.*v\d-2-.*revision 1000000006 /;
     await assert.rejects(cluster.restore({}), candidates);
     await cluster.release('2');
     assert.equal((await cluster.restore({})).revision, 6 + writes);
     await cluster.sleep(15_000);
-    assert.notDeepEqual(namesOf(cluster, '/v1-2-'), []);
+    assert.notDeepEqual(namesIn(cluster, 2), []);
     await cluster.sleep(20_000);
-    assert.deepEqual(namesOf(cluster, '/v1-2-'), []);
+    assert.deepEqual(namesIn(cluster, 2), []);
   });
 }
 
@@ -223,14 +225,14 @@ scenario('the backup of a lost disk stays until it is released', async (cluster)
   const warnings = warningsOf(cluster);
   await cluster.begin(1, SHORT);
   await cluster.write('after the loss', 20, 5000);
-  assert.deepEqual(namesOf(cluster, '/v1-1-'), names);
+  assert.deepEqual(namesIn(cluster, 1), names);
   assert.match(warnings.join(), /a timeline that this cluster does not continue/);
   await assert.rejects(cluster.restore({}), /do not continue each other/);
   assert.equal(await cluster.valueAt({ revision }), 'real');
   await cluster.release('1');
   await assert.rejects(cluster.release('2'), /the archive has no other backup/);
   await cluster.sleep(35_000);
-  assert.deepEqual(namesOf(cluster, '/v1-1-'), []);
+  assert.deepEqual(namesIn(cluster, 1), []);
 });
 
 scenario('the release of a timeline that is being written lapses', async (cluster) => {
@@ -356,11 +358,11 @@ for (const role of ['follower', 'sole member']) {
     assert.equal(namesOf(cluster, '.start').length, role === 'follower' ? 1 : 2);
     await cluster.write('later', 7, 10_000);
     if (role === 'sole member') {
-      assert.notDeepEqual(namesOf(cluster, '/v1-2-'), []);
+      assert.notDeepEqual(namesIn(cluster, 2), []);
       await cluster.release('2');
       await cluster.write('released', 7, 10_000);
     }
-    assert.deepEqual(namesOf(cluster, '/v1-2-'), []);
+    assert.deepEqual(namesIn(cluster, 2), []);
   });
 }
 
@@ -370,8 +372,7 @@ scenario('an uploader with a wrong key expires only its own timeline', async (cl
   const member = cluster.leader();
   const warnings = [];
   cluster.onLog = (message) => warnings.push(message);
-  const basesOf = (number) =>
-    namesOf(cluster, `/v1-${number}-`).filter((name) => name.endsWith('.db.enc'));
+  const basesOf = (number) => namesIn(cluster, number).filter((name) => name.endsWith('.enc'));
   const runWith = async (key) => {
     cluster.keyOverrides.set(member.name, key);
     await Promise.all([cluster.crashFor(member, 100), cluster.sleep(3000)]);

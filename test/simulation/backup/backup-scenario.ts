@@ -1,15 +1,15 @@
 // A simulated cluster with continuous backup, and the steps that its scenario tests share.
 
 import { test } from 'node:test';
-import { fromUtf8 } from '../../src/base/bytes.js';
-import type { BackupOptions } from '../../src/config/member-options.js';
-import { readHistories } from '../../src/restore/archive-reader.js';
-import type { Range } from '../../src/restore/history.js';
-import type { Goal } from '../../src/restore/selection.js';
-import { verifyHistory } from '../../src/restore/verify.js';
-import { BackupCluster } from '../../src/sim/backup-cluster.js';
-import type { ClusterMember } from '../../src/sim/client-cluster.js';
-import type { SimDrive } from '../../src/sim/world/sim-drive.js';
+import { fromUtf8 } from '../../../src/base/bytes.js';
+import type { BackupOptions } from '../../../src/config/member-options.js';
+import { readHistories } from '../../../src/restore/archive-reader.js';
+import type { Range } from '../../../src/restore/history.js';
+import type { Goal } from '../../../src/restore/selection.js';
+import { verifyHistory } from '../../../src/restore/verify.js';
+import { BackupCluster } from '../../../src/sim/backup-cluster.js';
+import type { ClusterMember } from '../../../src/sim/client-cluster.js';
+import type { SimDrive } from '../../../src/sim/world/sim-drive.js';
 
 class Scenario extends BackupCluster {
   private clients = 0;
@@ -65,9 +65,22 @@ export function metric({ view }: ClusterMember, name: string): number {
   );
 }
 
-export function scenario(name: string, script: (cluster: Scenario) => Promise<void>): void {
-  test(name, () => {
+type Script = (cluster: Scenario) => Promise<void>;
+
+/** Runs with both forms of the archive. */
+export function scenario(name: string, script: Script): void {
+  scenarioIn('uncompressed', name, script);
+  scenarioIn('compressed', name, script);
+}
+
+export function scenarioIn(
+  form: 'compressed' | 'uncompressed',
+  name: string,
+  script: Script,
+): void {
+  test(`${name} (${form})`, () => {
     const cluster = new Scenario(1);
+    cluster.isCompressed = form === 'compressed';
     return cluster.run(() => script(cluster));
   });
 }

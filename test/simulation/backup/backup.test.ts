@@ -15,7 +15,7 @@ scenario(
     await cluster.sleep(3500);
     await cluster.write('new', 8);
     assert.deepEqual(await cluster.spans(), ['1: 1-14']);
-    const stored = [...cluster.bucket.objects.keys()].filter((name) => name.endsWith('.seg'));
+    const stored = [...cluster.bucket.objects.keys()].filter((name) => name.includes('.seg'));
     assert.ok(
       stored.length > (await cluster.ranges())[0].segments.length,
       'a duplicate was stored',
