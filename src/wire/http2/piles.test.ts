@@ -58,7 +58,7 @@ test('a thousand small messages that wait are a few pieces of memory', () => {
 test('a message of a few large chunks waits without a copy, and one of many small chunks as one piece', () => {
   const owner = { wake: () => undefined, countQueued: () => undefined };
   const stream = new Http2Stream(1, owner, NO_EVENTS, { sendWindow: 0, receiveWindowBytes: 0 });
-  const large = new Uint8Array(2 * STREAM_PILE_BYTES);
+  const large = new Uint8Array(STREAM_PILE_BYTES / 2 + 1);
   for (let i = 0; i < 2; i++) stream.sendMessageChunks(0, [large], large.length);
   assert.equal(stream.queue.filter((item) => item === large).length, 2);
   const before = stream.queue.length;

@@ -186,9 +186,9 @@ export class Http2Stream {
   sendMessageChunks(flag: number, chunks: readonly Uint8Array[], length: number): void {
     if (this.isClosed || this.mustEnd) return;
     // Copying a few large chunks into a buffer of their own would save no memory.
+    const fewBytesMax = chunks.length <= 2 ? STREAM_PILE_BYTES / 2 : STREAM_PILE_BYTES;
     const isLarge =
-      length >
-      (chunks.length > LARGE_CHUNKS_MAX ? STREAM_PILED_MESSAGE_BYTES_MAX : STREAM_PILE_BYTES);
+      length > (chunks.length > LARGE_CHUNKS_MAX ? STREAM_PILED_MESSAGE_BYTES_MAX : fewBytesMax);
     if (this.queuedBytes < STREAM_PILED_FROM_BYTES || isLarge) {
       this.enqueue(flag, chunks, length);
     } else this.pileUp(flag, chunks, length);
