@@ -5,7 +5,7 @@ import type { DiskFile } from '../../host/host.js';
 import { pageOverflow, viewOf } from './page.js';
 
 const WINDOW_PAGES = 32;
-/** Read at a scattered position. Only consecutive pages fill the whole window. */
+/** Read at a scattered position. Each consecutive read doubles, because runs in a reused file are short. */
 const FIRST_READ_PAGES = 4;
 
 export class ScanWindow {
@@ -33,19 +33,29 @@ export class ScanWindow {
 
   /** Returns the offset of a page with all its overflow, or -1 if it does not fit or is cut off. */
   load(page: number): number {
-    const pages = page >= this.first && page <= this.end ? WINDOW_PAGES : FIRST_READ_PAGES;
+    const isConsecutive = page >= this.first && page <= this.end;
+    const grown = isConsecutive ? 2 * (this.end - this.first) : 0;
+    const pages = Math.min(Math.max(grown, FIRST_READ_PAGES), WINDOW_PAGES);
     if (page < this.first || page >= this.end) this.read(page, pages);
     if (page >= this.end) return -1;
     const span = pageOverflow(this.view, (page - this.first) * this.pageSizeBytes) + 1;
-    if (page + span > this.end && span <= WINDOW_PAGES) this.read(page, Math.max(span, pages));
+    if (page + span > this.end && span <= WINDOW_PAGES) {
+      if (page + span - this.first <= WINDOW_PAGES) this.extendTo(page + span);
+      else this.read(page, WINDOW_PAGES);
+    }
     return page + span > this.end ? -1 : (page - this.first) * this.pageSizeBytes;
   }
 
   private read(page: number, count: number): void {
-    const size = this.pageSizeBytes;
-    const readBytes = this.file.readAt(this.bytes.subarray(0, count * size), page * size);
     this.checkedPage = 0;
     this.first = page;
-    this.end = page + Math.floor(readBytes / size);
+    this.end = page;
+    this.extendTo(page + count);
+  }
+
+  private extendTo(end: number): void {
+    const size = this.pageSizeBytes;
+    const target = this.bytes.subarray((this.end - this.first) * size, (end - this.first) * size);
+    this.end += Math.floor(this.file.readAt(target, this.end * size) / size);
   }
 }
