@@ -9,7 +9,7 @@
 import type { Logger } from '../../base/log.js';
 import { quote, systemWords } from '../command/go-text.js';
 import { readConfig } from './config-file.js';
-import { chooseDataDirectory, DATA_ROOT_VARIABLE } from './data-directory.js';
+import { chooseDataDirectory } from './data-directory.js';
 import { readEnvironment, type Variables, variableOf } from './environment.js';
 import { booleanHint, type FlagRefusal, parseFlags } from './flags.js';
 import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
@@ -206,7 +206,7 @@ function decide(
   for (const { name } of OPTIONS) warnOfStrayCharacters(early, name, read.text(name));
   const missed = missedDataDirectory(around, read);
   if (missed !== undefined) return refuse(around, early, missed);
-  const directory = chooseDataDirectory(read, around.environment[DATA_ROOT_VARIABLE]);
+  const directory = chooseDataDirectory(read, around.environment);
   if (directory !== undefined && 'error' in directory)
     return refuse(around, early, directory.error);
   const logging = logSettings(read);

@@ -36,8 +36,22 @@ const ROWS: readonly [data: string[], args: string[], expected: string | RegExp]
   [['default'], ['--data-dir=R'], 'R'],
 ];
 
-for (const [data, args, expected] of ROWS) {
-  test(`data in [${data}], flags [${args}]`, async (t) => {
+/** With ETCDTS_REQUIRE_DATA_DIR. */
+const REQUIRED_ROWS: typeof ROWS = [
+  [[], [], /no data directory is configured; found no data in "R"; put/],
+  [['default'], [], /no data directory is configured; found data in "R\/default"; put/],
+  [[], ['--data-dir=R'], 'R'],
+  [[], ['--data-dir=/srv/tmp/new'], '/srv/tmp/new'],
+  [['.', 'default'], ['--data-dir=R'], 'R'],
+  [['default'], ['--data-dir=R'], beside('R', 'R/default')],
+  [['.'], ['--data-dir=/srv/new'], beside('/srv/new', 'R')],
+  [[], ['--data-dir=/var/tmp/hidden.etcd'], /PrivateTmp hides/],
+];
+
+for (const row of [...ROWS, ...REQUIRED_ROWS]) {
+  const [data, args, expected] = row;
+  const required = String(REQUIRED_ROWS.includes(row));
+  test(`data in [${data}], flags [${args}], required: ${required}`, async (t) => {
     const root = temporaryFolder(t, 'root');
     for (const folder of data) mkdirSync(join(root, folder, 'member'), { recursive: true });
     const before = process.cwd();
@@ -46,7 +60,10 @@ for (const [data, args, expected] of ROWS) {
     for (const cwd of [root, '/']) {
       process.chdir(cwd);
       const flags = args.map((arg) => arg.replace('R', root));
-      const { settings, words } = await tell(flags, { ETCDTS_DATA_ROOT: root });
+      const { settings, words } = await tell(flags, {
+        ETCDTS_DATA_ROOT: root,
+        ETCDTS_REQUIRE_DATA_DIR: required,
+      });
       const result = (settings?.member.dataDir ?? words).replaceAll(root, 'R');
       if (typeof expected === 'string') assert.equal(result, expected);
       else assert.match(result, expected);

@@ -2,17 +2,20 @@
 //
 // Each package of etcd has its own default below /var/lib/etcd. The etcd-ts image and unit therefore set
 // ETCDTS_DATA_ROOT instead of a data directory, and the server opens the default that holds data.
+// On a machine that had etcd before, the deb and the rpm also set ETCDTS_REQUIRE_DATA_DIR: there, the data
+// may be anywhere, and a default may hold an abandoned member.
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { OptionReader } from '../../config/option-reader.js';
 import { quote } from '../command/go-text.js';
 
-export const DATA_ROOT_VARIABLE = 'ETCDTS_DATA_ROOT';
 const STANDARD_ROOT = '/var/lib/etcd';
 /** The default of the image, unit and chart of etcd-ts 0.2.0. */
 const OWN_DEFAULT = 'data';
 const CHOOSE = 'set --data-dir (ETCD_DATA_DIR) to the one to open';
+const SEE_REPLACE = 'see "Replace another etcd" in docs/deploying/SYSTEMD.md';
+const PRIVATE_TMP = /^(\/var)?\/tmp(\/|$)/;
 
 /** Undefined keeps the configured directory. */
 export type DataDirectoryChoice =
@@ -22,10 +25,13 @@ export type DataDirectoryChoice =
 
 export function chooseDataDirectory(
   read: OptionReader,
-  root: string | undefined,
+  environment: Readonly<Record<string, string | undefined>>,
 ): DataDirectoryChoice {
+  const root = environment.ETCDTS_DATA_ROOT;
   const name = `${read.text('name')}.etcd`;
   const given = read.text('data-dir');
+  if (root && environment.ETCDTS_REQUIRE_DATA_DIR === 'true')
+    return requireGiven(given, resolve(root));
   if (given !== '') return checkGiven(resolve(given), resolve(root || STANDARD_ROOT), name);
   return root ? search(resolve(root), name) : undefined;
 }
@@ -51,6 +57,24 @@ function checkGiven(given: string, root: string, name: string): DataDirectoryCho
   const named = given.endsWith('.etcd') ? [] : subdirectories(root).filter(isNamedDefault);
   const found = [...(given === own ? [root, debian] : [own]), ...named].filter(mayHoldData);
   return found.length === 0 ? undefined : emptyBeside(given, found);
+}
+
+function requireGiven(given: string, root: string): DataDirectoryChoice {
+  const found = [root, ...subdirectories(root)].filter((one) => memberState(one) === 'present');
+  if (given === '') {
+    const problem =
+      'etcd was installed on this machine before, and no data directory is configured';
+    const data = found.length === 0 ? `no data in ${quote(root)}` : `data in ${listOf(found)}`;
+    const advice = 'put the earlier settings, including ETCD_DATA_DIR, into /etc/default/etcd';
+    return { error: `${problem}; found ${data}; ${advice}; ${SEE_REPLACE}` };
+  }
+  const path = resolve(given);
+  if (mayHoldData(path)) return undefined;
+  if (PRIVATE_TMP.test(path) && !path.startsWith(root)) {
+    const problem = `the unit's PrivateTmp hides the data directory ${quote(path)}`;
+    return { error: `${problem}; move it into ${quote(root)}, and set ETCD_DATA_DIR` };
+  }
+  return found.length === 0 ? undefined : emptyBeside(path, found);
 }
 
 function isNamedDefault(path: string): boolean {
