@@ -14,6 +14,8 @@ const CLIENT = {
   name: 'etcd-ts-client',
   description: 'The etcd v3 client of etcd-ts, for Node.js, browsers and edge runtimes.',
   ...{ version, license, type, engines, main, types },
+  // The release workflow sets it, for npm's provenance check.
+  repository: MANIFEST.repository,
   typesVersions: { '*': { client: typesVersions['*'].client, web: typesVersions['*'].web } },
   exports: Object.fromEntries(
     ['.', './client', './web', './messages/*', './package.json'].map((name) => [

@@ -1,5 +1,6 @@
 # A tag such as v1.2.3 publishes the image and the chart to the repository's container registry, and
-# creates a draft release with the files of `npm run release`.
+# creates a draft release with the files of `npm run release`. CONTRIBUTING.md describes how to turn on
+# publishing to npm.
 name: Release
 
 on:
@@ -24,6 +25,12 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: tools/release/nfpm/go.mod
+          cache: false
+      # npm rejects provenance from a repository that the package does not name.
+      - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - name: Check that the tag is the version in package.json
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       # The executables embed the Node.js project's binaries, not the copies on npm.
@@ -52,6 +59,8 @@ jobs:
     permissions:
       contents: write
       packages: write
+      id-token: write
+      attestations: write
     env:
       REGISTRY: ghcr.io
     steps:
@@ -59,6 +68,11 @@ jobs:
         with:
           name: release
       - run: sha256sum --check SHA256SUMS
+      # In a private repository, attestations need GitHub Enterprise Cloud.
+      - uses: actions/attest-build-provenance@v3
+        if: ${{ !github.event.repository.private }}
+        with:
+          subject-checksums: SHA256SUMS
       - name: Log in to the registry
         env:
           TOKEN: ${{ github.token }}
@@ -84,3 +98,32 @@ jobs:
         run: >
           gh release create "$GITHUB_REF_NAME" ./* --draft --verify-tag
           --notes 'See CHANGELOG.md.'
+
+  # npm authenticates this job as a trusted publisher, without a token. A failed package can be retried alone.
+  npm:
+    needs: publish
+    if: vars.PUBLISH_TO_NPM == 'true'
+    strategy:
+      fail-fast: false
+      matrix:
+        package: [etcd-ts, etcd-ts-client]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - uses: actions/download-artifact@v5
+        with:
+          name: release
+      - run: sha256sum --check SHA256SUMS
+      - name: Publish with provenance
+        env:
+          PACKAGE: ${{ matrix.package }}
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          case $version in *-*) tag=next ;; *) tag=latest ;; esac
+          npm publish "./$PACKAGE-$version.tgz" --provenance --access public --tag "$tag"

@@ -34,6 +34,17 @@ test('a release waits for every tier, the other platforms and the audit', () => 
   assert.ok(release.publish.needs.includes('test'));
 });
 
+test('a release is attested, and goes to npm only once the owner has turned that on', () => {
+  const { build, publish, npm } = parse(read('.github/workflows/release.yml')).jobs;
+  assert.equal(build.permissions, undefined);
+  const attest = publish.steps.find(({ uses }) => uses?.startsWith('actions/attest'));
+  assert.deepEqual(attest.with, { 'subject-checksums': 'SHA256SUMS' });
+  assert.equal(publish.permissions.attestations, 'write');
+  for (const job of [publish, npm]) assert.equal(job.permissions['id-token'], 'write');
+  assert.deepEqual([npm.needs, npm.if], ['publish', "vars.PUBLISH_TO_NPM == 'true'"]);
+  assert.match(npm.steps.at(-1).run, /npm publish .* --provenance/);
+});
+
 test("the tag for kubeadm starts with the server's etcd version", () => {
   const prefix = `${versionText(SERVER_VERSION)}-etcd-ts.`;
   assert.ok(read('.github/workflows/release.yml').includes(`/etcd:${prefix}$version"`));
