@@ -35,17 +35,27 @@ export function emptyProject(t: TestContext): string {
 
 /** The path of a tarball. All test files share them, until a file that they contain changes. */
 export function tarball(name = 'etcd-ts'): string {
-  const folder = join(ROOT, 'dist', 'packages');
-  const stamp = join(folder, '.packed');
-  const isCurrent = (): boolean => existsSync(stamp) && changedMs(stamp) > newestInputMs();
+  const folder = packed('packages', 'node', ['tools/build-packages.mjs']);
+  return join(folder, `${name}-${MANIFEST.version}.tgz`);
+}
+
+/** The output of `npm run release`, shared like the tarballs. Tests must not write to it. */
+export function releaseFolder(): string {
+  return packed(`test-release-${MANIFEST.version}`, 'npm', ['run', 'release', '--']);
+}
+
+function packed(name: string, command: string, args: readonly string[]): string {
+  const folder = join(ROOT, 'dist', name);
+  const stamp = `${folder}.packed`;
+  const isCurrent = (): boolean => existsSync(folder) && changedMs(stamp) > newestInputMs();
   if (!isCurrent()) {
     buildAlone(() => {
       if (isCurrent()) return;
-      run('node', ['tools/build-packages.mjs', folder], ROOT);
+      run(command, [...args, folder], ROOT);
       writeFileSync(stamp, '');
     });
   }
-  return join(folder, `${name}-${MANIFEST.version}.tgz`);
+  return folder;
 }
 
 function changedMs(path: string): number {

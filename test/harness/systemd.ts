@@ -5,6 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,6 +16,9 @@ import { run } from './own-namespaces.js';
 
 const SYSTEMD = '/lib/systemd/systemd';
 export const UNITS = '/etc/systemd/system';
+
+/** Runs a script in a container, and returns its output or throws. `pid` is that of its systemd. */
+export type Shell = ((script: string) => string) & { readonly pid: string };
 
 const SETUP = `
 mount -t tmpfs -o mode=755 tmpfs /mnt; cd /mnt
@@ -33,8 +37,10 @@ echo 'root:x:0:0::/root:/bin/sh' > etc/passwd; echo root:x:0: > etc/group
 echo 127.0.0.1 localhost > etc/hosts; cp /etc/os-release etc/; mkdir etc/default
 for name in sysinit basic; do printf '[Unit]\\nDefaultDependencies=no\\n' > .${UNITS}/$name.target; done
 printf '[Service]\\nStandardOutput=append:/log\\n' > .${UNITS}/service.d/log.conf
+units=${UNITS}
+eval "$3"
 pivot_root . .old; cd /; umount -l .old; mount --make-rshared /
-exec env -i container=test SYSTEMD_UNIT_PATH=${UNITS} SYSTEMD_GENERATOR_PATH=/none \\
+exec env -i container=test SYSTEMD_UNIT_PATH=$units SYSTEMD_GENERATOR_PATH=/none \\
   setpriv --bounding-set=-sys_boot,-sys_module,-sys_time,-sys_rawio \\
   ${SYSTEMD} --system --unit=basic.target --log-target=console`;
 
@@ -50,13 +56,13 @@ export function skipWithoutSystemd(): false | string {
   return reason;
 }
 
-/** Returns a function that runs a script in the container, and returns its output or throws. */
-export async function bootSystemd(t: TestContext): Promise<(script: string) => string> {
-  const cgroup = join(cgroup2Mount() ?? '', `etcd-systemd-${process.pid}`);
+/** The script `prepare` runs before the boot, in the directory that becomes the root. It may extend `$units`. */
+export async function bootSystemd(t: TestContext, prepare = ''): Promise<Shell> {
+  const cgroup = join(cgroup2Mount() ?? '', `etcd-systemd-${randomUUID()}`);
   mkdirSync(cgroup);
   const namespaces = ['--mount', '--pid', '--net', '--uts', '--ipc', '--cgroup'];
   const unshare = ['unshare', ...namespaces, '--fork', '--kill-child'];
-  const command = [...unshare, 'sh', '-ec', SETUP, 'sh', ROOT, process.execPath];
+  const command = [...unshare, 'sh', '-ec', SETUP, 'sh', ROOT, process.execPath, prepare];
   const enter = `echo $$ > ${cgroup}/cgroup.procs && exec "$@"`;
   const child = spawn('sh', ['-c', enter, 'sh', ...command], {
     stdio: ['ignore', 'ignore', 'inherit'],
@@ -76,7 +82,7 @@ export async function bootSystemd(t: TestContext): Promise<(script: string) => s
     return pid;
   });
   assert.ok(pid !== undefined, 'systemd did not start');
-  return (script) => {
+  const sh = (script: string): string => {
     const path = 'PATH=/usr/local/bin:/usr/bin:/usr/sbin';
     const args = [`--target=${pid}`, ...namespaces, 'env', '-i', path, 'sh', '-ec', script];
     const { status, stdout, stderr } = spawnSync('nsenter', args, { encoding: 'utf8' });
@@ -85,4 +91,5 @@ export async function bootSystemd(t: TestContext): Promise<(script: string) => s
     assert.equal(status, 0, `${script}\n${stdout}${stderr}\n${tail}`);
     return stdout.trim();
   };
+  return Object.assign(sh, { pid });
 }

@@ -1,4 +1,5 @@
-// `npm run release`: writes the npm packages, the executables, the Helm chart and their checksums.
+// `npm run release`: writes the npm packages, the executables, their deb and rpm, the Helm chart and
+// the checksums.
 //
 //   node tools/release/build-release.mjs [--node PATH] [--all-platforms [--other-node PATH]] [FOLDER]
 //
@@ -14,7 +15,8 @@ import { MANIFEST, ROOT } from '../build/install.mjs';
 import { binOf, installNodes, RELEASE_VERSION } from '../testing/nodes.mjs';
 import { makeReady } from '../build/ready.mjs';
 import { packImage, requireBuildah } from './image.mjs';
-import { linuxNodes } from './linux-nodes.mjs';
+import { linuxNodes, ownLinuxArchitecture } from './linux-nodes.mjs';
+import { hasGo, packLinuxPackages } from './linux-packages.mjs';
 
 const { version } = MANIFEST;
 const fromCaller = (path) => resolve(process.env.INIT_CWD ?? '.', path);
@@ -68,10 +70,19 @@ async function packExecutables(node, { arch, path }, output) {
     await buildExecutables(node, join(staging, folder), path);
     const args = ['-czf', `../${folder}.tar.gz`, '--owner=0', '--group=0', folder];
     execFileSync('tar', args, { cwd: staging });
+    const packages = packLinuxPackages({ arch, executables: join(staging, folder), output });
+    return [`${folder}.tar.gz`, ...packages];
   } finally {
     rmSync(staging, { recursive: true });
   }
-  return `${folder}.tar.gz`;
+}
+
+function packOwnLinuxPackages(output) {
+  const arch = ownLinuxArchitecture();
+  if (arch !== undefined && hasGo())
+    return packLinuxPackages({ arch, executables: output, output });
+  console.error('release: skipping the deb and the rpm, which need Go and Linux on x64 or arm64');
+  return [];
 }
 
 /** The module imports esbuild, which a fresh clone has only after makeReady. */
@@ -99,6 +110,8 @@ try {
   const { 'all-platforms': isForAll, 'other-node': other } = values;
   if (other !== undefined && !isForAll) throw new Error('--other-node needs --all-platforms');
   if (isForAll) requireBuildah();
+  if (isForAll && !hasGo())
+    throw new Error('--all-platforms needs Go to build the deb and the rpm; install it');
   const node = await nodeToEmbed(values.node);
   const targets = isForAll ? await linuxNodes(node, other && fromCaller(other)) : [];
   makeReady();
@@ -107,9 +120,10 @@ try {
   if (isForAll) {
     const architectures = targets.map(({ arch }) => arch);
     names.push(packImage(architectures, output));
-    for (const target of targets) names.push(await packExecutables(node, target, output));
+    for (const target of targets) names.push(...(await packExecutables(node, target, output)));
   } else {
     names.push(...(await buildExecutables(node, output)));
+    names.push(...packOwnLinuxPackages(output));
   }
   writeChecksums(output, names);
   for (const name of [...names, 'SHA256SUMS']) console.log(join(output, name));

@@ -9,9 +9,15 @@ const ARCHITECTURES = [
   { arch: 'arm64', nodeArch: 'arm64', machine: 183 },
 ];
 
+/** Undefined on a platform that releases do not cover. */
+export function ownLinuxArchitecture() {
+  if (process.platform !== 'linux') return undefined;
+  return ARCHITECTURES.find(({ nodeArch }) => nodeArch === process.arch)?.arch;
+}
+
 /** `node` is the path and version for this machine. `otherPath` replaces the download from npm. */
 export async function linuxNodes(node, otherPath) {
-  if (process.platform !== 'linux' || !ARCHITECTURES.some((one) => one.nodeArch === process.arch))
+  if (ownLinuxArchitecture() === undefined)
     throw new Error('--all-platforms needs Linux on x64 or arm64');
   const targets = [];
   for (const { arch, nodeArch, machine } of ARCHITECTURES) {

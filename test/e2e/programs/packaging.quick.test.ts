@@ -26,3 +26,10 @@ test('the unit', { skip: requireTool('systemd-analyze') }, (t) => {
   analyze('verify', '--man=no', unit);
   analyze('security', '--offline=yes', `--threshold=${EXPOSURE_MAX * 10}`, unit);
 });
+
+test("the package's configuration sets nothing, and lists the settings of PRODUCTION.md", () => {
+  const text = readFileSync(join(PACKAGING, 'linux', 'etcd.default'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs', 'deploying', 'PRODUCTION.md'), 'utf8');
+  assert.doesNotMatch(text, /^[^#\n]/m);
+  assert.deepEqual(text.match(/(?<=^#)ETCD_.*/gm), page.match(/^ETCD_.*/gm));
+});

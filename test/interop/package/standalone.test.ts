@@ -1,7 +1,7 @@
 // The files of `npm run release`. The executables run outside the checkout with no Node on the PATH.
 
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startProxy } from '../../harness/proxy-process.js';
@@ -11,16 +11,15 @@ import {
   assertProgramsWork,
   MANIFEST,
   newMember,
+  releaseFolder,
   run,
-  tarball,
 } from '../../harness/installed-package.js';
-import { ROOT } from '../../harness/oracles.js';
+import { hasGo } from '../../harness/oracles.js';
+import { DEB, RPM } from './machine.js';
 
 test('the standalone executables need no Node', async (t) => {
   const bin = temporaryFolder(t, 'standalone');
-  // The release packs too, and must not build the declarations while another test does.
-  tarball();
-  run('npm', ['run', 'release', '--', bin], ROOT);
+  cpSync(releaseFolder(), bin, { recursive: true });
   const [full, chart, client] = ['', '-chart', '-client'].map(
     (kind) => `etcd-ts${kind}-${MANIFEST.version}.tgz`,
   );
@@ -34,6 +33,7 @@ test('the standalone executables need no Node', async (t) => {
       'etcdctl',
       'etcdutl',
       'sbom.cdx.json',
+      ...(process.platform === 'linux' && hasGo() ? [DEB, RPM] : []),
     ];
     assert.deepEqual(readdirSync(bin).sort(), [...files, 'SHA256SUMS'].sort());
     const checked = run('sha256sum', ['--check', '--strict', 'SHA256SUMS'], bin).trim().split('\n');

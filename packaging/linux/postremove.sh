@@ -1,0 +1,14 @@
+#!/bin/sh
+# Keeps the data, the logs, the certificates and keys in /etc/etcd, and the user that owns them.
+set -e
+case $1 in remove | purge | 0) ;; *) exit 0 ;; esac
+
+if [ "$1" != remove ]; then
+  # A link that still has a target enables the unit of another installation.
+  link=/etc/systemd/system/multi-user.target.wants/etcd.service
+  [ -e $link ] || rm -f $link
+  rm -f /var/lib/etcd-ts/environment
+  rmdir /var/lib/etcd-ts 2> /dev/null || true
+  echo "etcd-ts: kept the data directory, /etc/etcd and the user etcd."
+fi
+if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi

@@ -1,0 +1,10 @@
+#!/bin/sh
+# Stops the member before its program is removed. An upgrade passes other arguments.
+set -e
+case $1 in remove | 0) ;; *) exit 0 ;; esac
+[ -d /run/systemd/system ] || exit 0
+
+# The administrator's own etcd.service may run a program that this package does not own.
+if systemctl show --property=ExecStart etcd.service | grep -q '/usr/bin/etcd '; then
+  systemctl stop etcd.service
+fi

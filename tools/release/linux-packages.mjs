@@ -1,0 +1,150 @@
+// Builds the deb and the rpm from the standalone executables, with the nFPM that nfpm/go.mod pins.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { MANIFEST, ROOT } from '../build/install.mjs';
+import { manualSources } from '../build/manual-sources.mjs';
+
+const { name, version, license } = MANIFEST;
+const SOURCES = join(ROOT, 'packaging', 'linux');
+const DOCS = `/usr/share/doc/${name}`;
+const SCRIPTS = ['preinstall', 'postinstall', 'preremove', 'postremove'];
+const RPM_ARCHITECTURES = { amd64: 'x86_64', arm64: 'aarch64' };
+
+/** Without Replaces or Obsoletes, only the administrator's command removes the distribution's etcd. */
+const RELATIONS = {
+  deb: {
+    depends: ['libc6 (>= 2.28)', 'libstdc++6', 'passwd'],
+    conflicts: ['etcd-server', 'etcd-client'],
+    provides: ['etcd-server', 'etcd-client'],
+  },
+  rpm: {
+    depends: [
+      'libc.so.6(GLIBC_2.28)(64bit)',
+      'libstdc++.so.6()(64bit)',
+      'coreutils',
+      'grep',
+      'shadow-utils',
+      'util-linux',
+    ],
+    conflicts: ['etcd'],
+  },
+};
+
+export function hasGo() {
+  return spawnSync('go', ['version']).status === 0;
+}
+
+/** `executables` is the output folder of buildExecutables. Returns the names that it wrote to `output`. */
+export function packLinuxPackages({ arch, executables, output }) {
+  const names = [
+    `${name}_${version}_${arch}.deb`,
+    `${name}-${version}-1.${RPM_ARCHITECTURES[arch]}.rpm`,
+  ];
+  const staging = mkdtempSync(join(output, '.packages-'));
+  const stage = (file, text) => {
+    writeFileSync(join(staging, file), text);
+    return join(staging, file);
+  };
+  try {
+    const contents = [...programs(executables), ...service(stage), ...completions(stage)];
+    contents.push(...documents(executables));
+    const config = stage('nfpm.json', JSON.stringify({ ...metadata(arch), contents }));
+    for (const target of names)
+      nfpm('package', '--config', config, '--target', join(output, target));
+  } finally {
+    rmSync(staging, { recursive: true });
+  }
+  return names;
+}
+
+function nfpm(...args) {
+  const cwd = join(ROOT, 'tools', 'release', 'nfpm');
+  execFileSync('go', ['tool', 'nfpm', ...args], { cwd, stdio: 'pipe' });
+}
+
+function metadata(arch) {
+  return {
+    name,
+    version,
+    license,
+    arch,
+    section: 'database',
+    maintainer: 'The etcd-ts maintainers',
+    description:
+      'Distributed key-value store, compatible with etcd 3.7\n' +
+      'The server, etcdctl, etcdutl, a systemd unit and the manual.',
+    disable_globbing: true,
+    scripts: Object.fromEntries(SCRIPTS.map((script) => [script, join(SOURCES, `${script}.sh`)])),
+    overrides: RELATIONS,
+    deb: { compression: 'zstd' },
+    rpm: { compression: 'zstd', buildhost: 'localhost' },
+  };
+}
+
+function file(src, dst, { mode = 0o644, ...rest } = {}) {
+  return { src, dst, file_info: { mode }, ...rest };
+}
+
+function programs(executables) {
+  return ['etcd', 'etcdctl', 'etcdutl'].map((program) =>
+    file(join(executables, program), `/usr/bin/${program}`, { mode: 0o755 }),
+  );
+}
+
+function service(stage) {
+  const type = 'config|noreplace';
+  const needrestart = `/etc/needrestart/conf.d/${name}.conf`;
+  return [
+    file(stage('etcd.service', unitText()), '/usr/lib/systemd/system/etcd.service'),
+    // It may get credentials, and systemd reads it as root.
+    file(join(SOURCES, 'etcd.default'), '/etc/default/etcd', { type, mode: 0o640 }),
+    file(join(SOURCES, 'needrestart.conf'), needrestart, { type, packager: 'deb' }),
+  ];
+}
+
+/** Adapts the unit for installations in /usr/local. */
+function unitText() {
+  const unit = readFileSync(join(ROOT, 'packaging', 'etcd.service'), 'utf8');
+  const added = [
+    "# As in Fedora's unit, whose configuration may have relative paths.",
+    'WorkingDirectory=/var/lib/etcd',
+    '# The package writes this file on a machine that had etcd before.',
+    'EnvironmentFile=-/var/lib/etcd-ts/environment',
+  ];
+  return unit
+    .slice(unit.indexOf('[Unit]'))
+    .replace(/^Documentation=.*/m, `Documentation=file:${DOCS}/docs/deploying/SYSTEMD.md`)
+    .replace(/^EnvironmentFile=/m, `${added.join('\n')}\n$&`)
+    .replace('=/usr/local/bin/etcd', '=/usr/bin/etcd');
+}
+
+/** The launchers print them, because the executables may be for another architecture. */
+function completions(stage) {
+  return ['etcdctl', 'etcdutl'].flatMap((program) => {
+    const [bash, fish, zsh] = ['bash', 'fish', 'zsh'].map((shell) => {
+      const args = [join(ROOT, 'bin', program), 'completion', shell];
+      return stage(`${program}.${shell}`, execFileSync(process.execPath, args));
+    });
+    return [
+      file(bash, `/usr/share/bash-completion/completions/${program}`),
+      file(fish, `/usr/share/fish/vendor_completions.d/${basename(fish)}`),
+      file(zsh, `/usr/share/zsh/vendor-completions/_${program}`, { packager: 'deb' }),
+      file(zsh, `/usr/share/zsh/site-functions/_${program}`, { packager: 'rpm' }),
+    ];
+  });
+}
+
+function documents(executables) {
+  const { files } = manualSources();
+  // rpm removes only the directories that a package lists.
+  const folders = files.flatMap((path) =>
+    path.split('/').map((_, depth, parts) => join(DOCS, ...parts.slice(0, depth))),
+  );
+  return [
+    ...Array.from(new Set(folders), (dst) => ({ dst, type: 'dir' })),
+    ...files.map((path) => file(join(ROOT, path), join(DOCS, path))),
+    file(join(executables, 'LICENSES.txt'), `${DOCS}/copyright`),
+    file(join(executables, 'sbom.cdx.json'), `${DOCS}/sbom.cdx.json`),
+  ];
+}
