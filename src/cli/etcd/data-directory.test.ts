@@ -41,6 +41,7 @@ const REQUIRED_ROWS: typeof ROWS = [
   [[], [], /no data directory is configured; found no data in "R"; put/],
   [['default'], [], /no data directory is configured; found data in "R\/default"; put/],
   [[], ['--data-dir=R'], 'R'],
+  [[], ['--data-dir=R/new'], 'R/new'],
   [[], ['--data-dir=/srv/tmp/new'], '/srv/tmp/new'],
   [['.', 'default'], ['--data-dir=R'], 'R'],
   [['default'], ['--data-dir=R'], beside('R', 'R/default')],
