@@ -168,7 +168,7 @@ async function measureMemory(): Promise<void> {
   const title = `Peak RSS in MiB, ${values.mebibytes} MiB database, base upload under load`;
   console.log(`| ${title} | ${off.toFixed(0)} | ${on.toFixed(0)} | ≤ 128 more |`);
   const compressed = await peakMebibytes(true, true);
-  console.log(`| The same with --backup-compress | | ${compressed.toFixed(0)} | |`);
+  console.log(`| The same with --backup-compress | | ${compressed.toFixed(0)} | ≤ 128 more |`);
 }
 
 /** Service registrations, with random IDs, addresses and times. */

@@ -1,4 +1,4 @@
-// Downloads a base and the segments after it, and checks them as a restore would.
+// Downloads a base and the segments after it, and verifies every checksum that a restore would.
 //
 // A run reads what is new since the previous one. On a schedule it reads everything again, to notice
 // later damage. The pause grows with the amount, which bounds the traffic for a large archive.

@@ -11,7 +11,7 @@ import { BackupError } from '../../host/object-store.js';
 import { BlockWriter } from './blocks.js';
 import { Envelope } from './envelope.js';
 import { compressedName } from './names.js';
-import { readObject } from './object-reading.js';
+import { checkObject, readObject } from './object-reading.js';
 
 const MIB = 1_048_576;
 const crypto = createNodeCrypto();
@@ -109,4 +109,34 @@ test('a failure of the compressor or the receiver ends the work, and is not dama
   const messages = [];
   new BlockWriter(broken).push(payload, true, ({ message }) => messages.push(message));
   assert.deepEqual(messages, ['cannot compress for --backup-compress: no thread']);
+});
+
+test('a check expands a base for its SHA-256, and a segment not at all', () => {
+  const check = (name, compressor, cutBytes = 0) => {
+    const stored = write(name, Buffer.alloc(100), MIB);
+    const store = { read: (_name, at, length, done) => done(stored.subarray(at, at + length)) };
+    const source = { store, keyring: { crypto, cipher, compressor, keys: [] } };
+    const kinds = [];
+    checkObject(source, { name, sizeBytes: stored.length - cutBytes }, (error) =>
+      kinds.push(error?.kind ?? 'intact'),
+    );
+    return kinds.join();
+  };
+  assert.equal(check('a.100.seg.br', broken), 'intact');
+  assert.equal(check('a.100.seg.br', broken, 1), 'damaged');
+  assert.equal(check('a.100.db.br', broken), 'other');
+  assert.equal(check('a.100.db.br', brotli), 'damaged');
+});
+
+test('a block that keeps its length stays uncompressed, and each full frame leaves at once', () => {
+  const [inputs, outputs] = [[], []];
+  const compress = ({ length }, done) => {
+    inputs.push(length);
+    done(new Uint8Array(length));
+  };
+  const writer = new BlockWriter({ compress });
+  writer.push(Buffer.alloc(MIB, 7), false, (bytes) => outputs.push(bytes.length));
+  writer.push(Buffer.of(9), true, (bytes) => outputs.push([...bytes]));
+  assert.deepEqual(inputs, [MIB, 1]);
+  assert.deepEqual(outputs, [MIB, [7, 7, 7, 7, 0, 0, 0, 1, 9]]);
 });

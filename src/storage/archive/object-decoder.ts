@@ -30,7 +30,7 @@ export class ObjectDecoder {
   key: Uint8Array | undefined;
   private readonly keyring: Keyring;
   private readonly name: string;
-  private readonly take: TakePart;
+  private readonly take: TakePart | undefined;
   private readonly isSealed: boolean;
   private readonly isOversized: boolean = false;
   private readonly blocks: BlockReader | undefined;
@@ -42,7 +42,8 @@ export class ObjectDecoder {
   /** Payload bytes that may be the checksum. */
   private tail: Uint8Array = EMPTY_BYTES;
 
-  constructor(keyring: Keyring, name: string, take: TakePart) {
+  /** Without `take`, a segment stays compressed: its only checksums are those of the envelope. */
+  constructor(keyring: Keyring, name: string, take: TakePart | undefined) {
     const isBase = /\.db(\.br)?(\.enc)?$/.test(name);
     const expandedBytes = expandedBytesOf(name);
     this.keyring = keyring;
@@ -50,7 +51,7 @@ export class ObjectDecoder {
     this.take = take;
     this.isSealed = !name.endsWith('.db');
     this.sum = isBase ? keyring.crypto.sha256() : undefined;
-    if (expandedBytes === undefined) return;
+    if (expandedBytes === undefined || (!isBase && take === undefined)) return;
     this.isOversized = !isBase && expandedBytes > COMPRESSED_SEGMENT_BYTES_MAX;
     this.blocks = new BlockReader(keyring.compressor, name, expandedBytes, (part, next) =>
       this.emit(part, next),
@@ -115,7 +116,7 @@ export class ObjectDecoder {
       this.tail = bytes.subarray(-SHA256_BYTES);
       this.sum.update(body);
     }
-    if (body.length === 0) next(undefined);
+    if (body.length === 0 || this.take === undefined) next(undefined);
     else this.take(body, next);
   }
 }

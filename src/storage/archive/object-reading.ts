@@ -28,11 +28,8 @@ export function isWithheld({ kind }: BackupError): boolean {
 }
 
 export function checkObject(source: ObjectSource, object: StoredObject, done: StoreDone): void {
-  readObject(
-    source,
-    object,
-    (_bytes, next) => next(undefined),
-    (result) => done(result instanceof BackupError ? result : undefined),
+  readObject(source, object, undefined, (result) =>
+    done(result instanceof BackupError ? result : undefined),
   );
 }
 
@@ -53,7 +50,7 @@ export function checkKey(
 export function readObject(
   { store, keyring, readBytes = FRAME_BYTES }: ObjectSource,
   { name, sizeBytes }: StoredObject,
-  take: TakePart,
+  take: TakePart | undefined,
   done: StoreDone<Sealing>,
 ): void {
   const { crypto, cipher } = keyring;

@@ -4,7 +4,8 @@ import zlib, { type BrotliOptions } from 'node:zlib';
 import { BackupError, type Compressor } from '../../object-store.js';
 
 const QUALITY = 1;
-const CHUNK_BYTES = 65_536;
+/** Lets the output fit in one buffer, which is too large to come from Node's shared pool. */
+const SPARE_BYTES = 65_536;
 
 export interface ZlibCall {
   readonly method: 'brotliCompressSync' | 'brotliDecompressSync';
@@ -25,14 +26,14 @@ export function brotliOn(run: ZlibRunner): Compressor {
   return {
     compress(bytes, done) {
       const params = { [zlib.constants.BROTLI_PARAM_QUALITY]: QUALITY };
-      const options = { chunkSize: CHUNK_BYTES, params };
+      const options = { chunkSize: bytes.length + SPARE_BYTES, params };
       run({ method: 'brotliCompressSync', bytes, options }, (result) => {
         if ('bytes' in result) done(result.bytes);
         else done(new BackupError(`cannot compress for --backup-compress: ${result.message}`));
       });
     },
     decompress(bytes, bytesMax, done) {
-      const options = { chunkSize: CHUNK_BYTES, maxOutputLength: bytesMax };
+      const options = { chunkSize: bytesMax + SPARE_BYTES, maxOutputLength: bytesMax };
       run({ method: 'brotliDecompressSync', bytes, options }, (result) => {
         if ('bytes' in result) done(result.bytes);
         else if (isInvalidInput(result)) done(undefined);
@@ -49,7 +50,7 @@ export function blockingBrotli(defer: (run: () => void) => void): Compressor {
 
 function runNow({ method, bytes, options }: ZlibCall): ZlibResult {
   try {
-    return { bytes: zlib[method](bytes, options) };
+    return { bytes: new Uint8Array(zlib[method](bytes, options)) };
   } catch (error) {
     return error as NodeJS.ErrnoException;
   }

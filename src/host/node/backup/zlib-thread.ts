@@ -10,13 +10,19 @@ import type { ZlibCall, ZlibResult } from './brotli.js';
 
 const SILENCE_MS_MAX = 60_000;
 
-/** As text, because a bundle or a standalone executable has no file to load. */
+/**
+ * As text, because a bundle or a standalone executable has no file to load. The thread rarely collects
+ * garbage, so it frees its buffers with `transfer`, which Node.js 20 lacks.
+ */
 const SCRIPT = `
 const { parentPort } = require('node:worker_threads');
 const zlib = require('node:zlib');
 parentPort.on('message', ({ method, bytes, options }) => {
   try {
-    const output = new Uint8Array(zlib[method](bytes, options));
+    const view = zlib[method](bytes, options);
+    const output = new Uint8Array(view);
+    bytes.buffer.transfer?.(0);
+    if (view.buffer.byteLength === options.chunkSize) view.buffer.transfer?.(0);
     parentPort.postMessage({ bytes: output }, [output.buffer]);
   } catch ({ message, code }) {
     parentPort.postMessage({ message, code });
