@@ -73,6 +73,9 @@ networkPolicy:
   # The "from" lists of a NetworkPolicy, for the other two ports. An empty list allows every source.
   clientFrom: []
   metricsFrom: []
+  # Lets members reach each other and DNS where another policy denies egress. In any other namespace,
+  # it would block all remaining destinations, such as a backup target.
+  namespaceDeniesEgress: false
 
 auth:
   # A secret whose entry "password" is root's password. A new cluster enables authentication with it.

@@ -151,7 +151,8 @@ function checkPolicy(sh: Shell): void {
     --set 'networkPolicy.clientFrom[0].podSelector.matchLabels.app=shop'`);
   const { items } = get(sh, 'networkpolicies');
   assert.equal(items.length, 1);
-  const { podSelector, ingress } = items[0].spec;
+  const { podSelector, ingress, policyTypes } = items[0].spec;
+  assert.deepEqual(policyTypes, ['Ingress']);
   assert.deepEqual(selectedBy(sh, podSelector.matchLabels), [
     'StatefulSet/db',
     'StatefulSet/db-replica',
@@ -164,6 +165,20 @@ function checkPolicy(sh: Shell): void {
     },
     { ports: [{ protocol: 'TCP', port: 'metrics' }] },
   ]);
+
+  sh(`helm upgrade db ${CHART} --reuse-values --set networkPolicy.namespaceDeniesEgress=true`);
+  const dns = (port) => ['UDP', 'TCP'].map((protocol) => ({ protocol, port }));
+  const openShift = { matchLabels: { 'kubernetes.io/metadata.name': 'openshift-dns' } };
+  assert.deepEqual(get(sh, 'networkpolicy db').spec, {
+    podSelector,
+    ingress,
+    policyTypes: ['Ingress', 'Egress'],
+    egress: [
+      { to: [{ podSelector }] },
+      { ports: dns(53) },
+      { to: [{ namespaceSelector: openShift }], ports: dns(5353) },
+    ],
+  });
 }
 
 /** Only for discovery: OpenShift's admission does not run. */
