@@ -42,8 +42,9 @@ export class ApiServer {
     folder: string,
     etcd: string,
     moreFlags = {},
+    program = findApiServer() ?? '',
   ): Promise<ApiServer> {
-    const server = new ApiServer(folder, etcd, await freePort(), moreFlags);
+    const server = new ApiServer(folder, etcd, await freePort(), moreFlags, program);
     t.after(() => server.kill());
     await server.until(
       'it is ready',
@@ -56,7 +57,13 @@ export class ApiServer {
     return server;
   }
 
-  private constructor(folder: string, etcd: string, port: number, moreFlags: object) {
+  private constructor(
+    folder: string,
+    etcd: string,
+    port: number,
+    moreFlags: object,
+    program: string,
+  ) {
     const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     const write = (name: string, text: string | Buffer): string => {
       writeFileSync(join(folder, name), text);
@@ -85,7 +92,7 @@ export class ApiServer {
     this.logPath = join(folder, 'apiserver.log');
     const log = openSync(this.logPath, 'a');
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    this.child = spawn(findApiServer() ?? '', args, { stdio: ['ignore', log, log] });
+    this.child = spawn(program, args, { stdio: ['ignore', log, log] });
     closeSync(log);
   }
 

@@ -26,8 +26,8 @@ export const ROOT = rootAbove(dirname(fileURLToPath(import.meta.url)));
 const INTEROP = join(ROOT, 'interop');
 const BIN = join(INTEROP, 'bin');
 
-/** A cold build of everything takes two minutes on two cores. */
-const BUILD_TIMEOUT_MS = 900_000;
+/** The largest build, kube-apiserver, takes eleven minutes of CPU time. */
+const BUILD_TIMEOUT_MS = 1_800_000;
 /** A lock older than any build was left by a killed process. */
 const LOCK_STALE_MS = BUILD_TIMEOUT_MS;
 const LOCK_POLL_MS = 250;

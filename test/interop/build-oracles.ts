@@ -5,6 +5,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { findTestProgram } from './etcd/etcd-tests/programs.js';
 import { findInteropProgram, findOracles, hasGo, ROOT } from '../harness/oracles.js';
+import { KUBERNETES_1_37 } from '../harness/kubernetes-releases.js';
+import { findJavaPackages } from './clients/java-packages.js';
 import { findPythonPackages } from './clients/python-packages.js';
 import { buildStorageSuite } from './kubernetes/storage-suite.js';
 import { spawnSync } from 'node:child_process';
@@ -29,6 +31,8 @@ if (isEcosystem) {
   findTestProgram('e2e');
   findTestProgram('common');
   if (hasGo()) for (const name of ['etcd3', 'cacher']) buildStorageSuite(name);
+  KUBERNETES_1_37.findProgram();
+  findJavaPackages('jetcd');
   findPythonPackages('scramp');
   findPythonPackages('patroni');
   findPythonPackages('patroni-4.1.0');

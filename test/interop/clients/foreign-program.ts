@@ -21,7 +21,10 @@ export interface ForeignProgram {
 /** Many times what any of them takes on a busy machine. */
 const PROGRAM_TIMEOUT_MS = 300_000;
 
-export async function runBeside(member: MemberProcess, program: ForeignProgram): Promise<void> {
+export async function runBeside(
+  member: Pick<MemberProcess, 'kill9' | 'start'>,
+  program: ForeignProgram,
+): Promise<void> {
   const startedMs = Date.now();
   const child = spawn(program.command, [...program.args], {
     stdio: ['pipe', 'pipe', 'pipe'],

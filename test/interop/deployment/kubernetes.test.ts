@@ -10,14 +10,12 @@ import { Client } from '../../../src/client/client.js';
 import { MemberProcess } from '../../harness/member-process.js';
 import { Authority } from '../../harness/authority.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { ApiServer, CONFIG_MAPS, findApiServer, WAIT_MS } from '../../harness/kube-apiserver.js';
+import { ApiServer, CONFIG_MAPS, WAIT_MS } from '../../harness/kube-apiserver.js';
+import { KUBERNETES_RELEASES, rangeStreamCount } from '../../harness/kubernetes-releases.js';
 import { findOracles, OUR_ETCD, skipWithout } from '../../harness/oracles.js';
 import { EtcdctlProcess } from '../../harness/etcdctl-process.js';
 
 const oracles = findOracles();
-const apiserver = oracles === undefined ? undefined : findApiServer();
-const noProgram = apiserver === undefined ? 'there is no kube-apiserver' : false;
-const skip = skipWithout(oracles) || noProgram;
 
 const OBJECTS = 200;
 const WRITERS = 10;
@@ -61,7 +59,7 @@ async function isCompacted(member: MemberProcess): Promise<boolean> {
   }
 }
 
-test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) => {
+async function checkSwitch(t, { program }) {
   const folder = temporaryFolder(t, 'kubernetes');
   const dataDir = join(folder, 'data');
   const member = new MemberProcess({ binary: oracles?.etcd ?? '', dataDir });
@@ -72,7 +70,7 @@ test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) =>
     await member.start();
   };
   await member.start();
-  const api = await ApiServer.start(t, folder, member.clientUrl);
+  const api = await ApiServer.start(t, folder, member.clientUrl, {}, program);
   const written = await create(api, 'theirs', OBJECTS);
   assert.equal(written.length, OBJECTS);
   const before = await api.list();
@@ -109,9 +107,9 @@ test('kube-apiserver goes on from etcd to ours and back', { skip }, async (t) =>
   await untilCacheFollows(api, 'third');
   assert.deepEqual((await api.list()).names, all.names);
   console.log(`kube-apiserver: ran 3 of 3 changes of hands, ${all.names.size} objects`);
-});
+}
 
-test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t) => {
+async function checkTenants(t, { program, usesRangeStream }) {
   const folder = temporaryFolder(t, 'kubernetes-tenants');
   const ca = new Authority(join(folder, 'ca'));
   const own = ca.issue('etcd', {
@@ -143,9 +141,10 @@ test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t
     await tenant.tenantAddUser({ name, user: name });
     const { cert, key } = ca.issue(name, { subject: `/CN=${name}` });
     const tls = { 'etcd-cafile': ca.cert, 'etcd-certfile': cert, 'etcd-keyfile': key };
-    return ApiServer.start(t, temporaryFolder(t, name), url, tls);
+    return ApiServer.start(t, temporaryFolder(t, name), url, tls, program);
   };
   const [red, blue] = [await start('red'), await start('blue')];
+  assert.equal((await rangeStreamCount(member, 'msg_sent')) > 0, usesRangeStream);
 
   const added = new Set<string>();
   t.after(blue.watch((await blue.list()).revision, added));
@@ -174,4 +173,15 @@ test('two kube-apiservers run as two tenants of one cluster', { skip }, async (t
   );
   assert.equal(await root.kv.count({ prefix: '' }, { revision: 2 }), 1);
   assert.equal(await root.kv.count({ prefix: '/registry' }), 0);
-});
+}
+
+for (const { version, usesRangeStream, findProgram } of KUBERNETES_RELEASES) {
+  const program = oracles && findProgram();
+  const skip = skipWithout(oracles) || (!program && 'needs kube-apiserver');
+  test(`kube-apiserver ${version} continues from Go etcd to etcd-ts and back`, { skip }, (t) =>
+    checkSwitch(t, { program }),
+  );
+  test(`two kube-apiservers ${version} run as two tenants of one cluster`, { skip }, (t) =>
+    checkTenants(t, { program, usesRangeStream }),
+  );
+}

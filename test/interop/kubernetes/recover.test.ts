@@ -1,27 +1,26 @@
 // A real kube-apiserver keeps running while its etcd is recovered twice from the same snapshot.
 
+import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { EtcdctlProcess } from '../../harness/etcdctl-process.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { ApiServer, CONFIG_MAPS, findApiServer } from '../../harness/kube-apiserver.js';
+import { ApiServer, CONFIG_MAPS } from '../../harness/kube-apiserver.js';
+import { KUBERNETES_RELEASES, rangeStreamCount } from '../../harness/kubernetes-releases.js';
 import { MemberProcess } from '../../harness/member-process.js';
 import { OUR_ETCD, ROOT } from '../../harness/oracles.js';
 import { outputOf } from '../../harness/program-output.js';
 
-const skip = !findApiServer() && 'needs kube-apiserver';
-
-test('an informer sees the right objects after two recoveries in a row', { skip }, async (t) => {
+async function checkRecoveries(t, { program, usesRangeStream }) {
   const folder = temporaryFolder(t, 'kubernetes-recover');
   const [dataDir, snapshot] = ['data', 'backup.db'].map((name) => join(folder, name));
   const member = new MemberProcess({ binary: OUR_ETCD, dataDir });
   t.after(() => member.stop());
   await member.start();
   // A compaction of its own could end a stale watch.
-  const api = await ApiServer.start(t, folder, member.clientUrl, {
-    'etcd-compaction-interval': '0',
-  });
+  const flags = { 'etcd-compaction-interval': '0' };
+  const api = await ApiServer.start(t, folder, member.clientUrl, flags, program);
   const names = new Set<string>();
   const stopped = new AbortController();
   t.after(() => stopped.abort());
@@ -50,5 +49,14 @@ test('an informer sees the right objects after two recoveries in a row', { skip 
     await member.start();
     await create(name);
     await mirrors(`kept,${name}`);
+    assert.equal((await rangeStreamCount(member, 'msg_sent')) > 0, usesRangeStream);
   }
-});
+}
+
+for (const { version, usesRangeStream, findProgram } of KUBERNETES_RELEASES) {
+  const program = findProgram();
+  const skip = !program && 'needs kube-apiserver';
+  test(`an informer of ${version} sees the right objects after two recoveries`, { skip }, (t) =>
+    checkRecoveries(t, { program, usesRangeStream }),
+  );
+}
