@@ -17,7 +17,7 @@ scenario('a rollback leaves concurrent changes and ended leases alone', 1, async
   await client.revokeLease(ended);
   for (const key of ['p/added', 'p/updated', 'p/z', 'q']) await kv.put(key, 'new');
 
-  const plan = await planRollback(client, 'p/', revision);
+  const plan = await planRollback(client, { prefix: 'p/' }, revision);
   assert.deepEqual(
     plan.changes.map(({ action, key }) => `${action} ${key}`),
     [
@@ -45,8 +45,8 @@ scenario('a rollback leaves concurrent changes and ended leases alone', 1, async
     'p/deleted=old p/live=old p/raced=concurrent p/same=old p/updated=old p/z=concurrent q=new',
   );
   assert.equal((await kv.get('p/live'))?.lease, live.id);
-  await assert.rejects(planRollback(client, 'p/', 0), /must be a positive integer/);
-  await assert.rejects(planRollback(client, 'p/', 1000), { reason: 'futureRev' });
+  await assert.rejects(planRollback(client, { prefix: 'p/' }, 0), /must be a positive integer/);
+  await assert.rejects(planRollback(client, { prefix: 'p/' }, 1000), { reason: 'futureRev' });
 });
 
 scenario('a rollback changes keys on live leases only with consent', 1, async (_, client) => {
@@ -64,7 +64,7 @@ scenario('a rollback changes keys on live leases only with consent', 1, async (_
     (await kv.list({ prefix: 'p/' })).kvs
       .map(({ key, text }) => `${key.slice(2)}=${text}`)
       .join(' ');
-  const plan = await planRollback(client, 'p/', revision);
+  const plan = await planRollback(client, { prefix: 'p/' }, revision);
   await assert.rejects(applyRollback(client, plan), /would change 4 keys on live leases/);
   assert.equal(await contents(), 'leader=new lock/holder=new plain=new registered=new');
   assert.equal((await applyRollback(client, plan, { leased: 'skip' })).applied, 1);
@@ -84,7 +84,7 @@ test("a rollback of binary keys fits the server's transaction limits", () => {
     await times(256, (i) => client.kv.put(Uint8Array.of(255, i), 'x'.repeat(i)));
     const before = await contents();
     await times(200, (i) => client.kv.delete(Uint8Array.of(255, (i * 7) % 256)));
-    const plan = await planRollback(client, Uint8Array.of(255), 257);
+    const plan = await planRollback(client, { prefix: Uint8Array.of(255) }, 257);
     assert.deepEqual(await applyRollback(client, plan), { applied: 200, conflicts: [] });
     assert.deepEqual(await contents(), before);
   });

@@ -1,4 +1,4 @@
-// Puts the keys under a prefix back to an earlier state. etcdctl and the console share it.
+// Puts a key or a range of keys back to an earlier state. etcdctl and the console share it.
 //
 // Planning only reads. Applying guards each write with the revision that the plan saw, so a key
 // that changed meanwhile is reported and left alone. A large plan takes several transactions.
@@ -11,7 +11,7 @@ import type { RequestOptions } from '../calls/calls.js';
 import type { CoreScope } from '../core-scope.js';
 import { hasReason, invalidArgument } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
-import type { Key } from '../calls/keys.js';
+import type { Keys } from '../calls/keys.js';
 import { del, get, put } from '../calls/operations.js';
 import { compare } from '../keyspace/txn.js';
 import { batches, exceedsLimit, writeInHalves } from './batches.js';
@@ -57,7 +57,7 @@ const BATCH = { keys: 128, bytes: 1_048_576 };
 /** `source` is a revision of the cluster's own history, or the wanted keys in key order. */
 export async function planRollback(
   scope: CoreScope,
-  prefix: Key,
+  keys: Keys,
   source: number | Pages,
   { onProgress, ...request }: RollbackOptions = {},
 ): Promise<RollbackPlan> {
@@ -65,14 +65,12 @@ export async function planRollback(
     throw invalidArgument(`the rollback revision must be a positive integer; received ${source}`);
   }
   const wanted =
-    typeof source === 'number'
-      ? scope.kv.scan({ prefix }, { ...request, revision: source })
-      : source;
+    typeof source === 'number' ? scope.kv.scan(keys, { ...request, revision: source }) : source;
   const changes: RollbackChange[] = [];
   const expired: RollbackChange[] = [];
   const isAlive = new Map([[0n, true]]);
   let unchanged = 0;
-  for await (const change of pairs(wanted, scope.kv.scan({ prefix }, request))) {
+  for await (const change of pairs(wanted, scope.kv.scan(keys, request))) {
     const lease = change.target?.lease ?? 0n;
     if (isSame(change.current, change.target)) unchanged++;
     else {

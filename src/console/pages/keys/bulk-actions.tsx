@@ -289,7 +289,7 @@ export function rollBack(app: App, initial: string): Dialog {
       const onProgress = (keys: number): void => {
         if (keys % 1000 === 0) report(`Compared ${countOf(keys, 'key')}`);
       };
-      const plan = await planRollback(app.gateway.client, bytesOf(prefix), revision, {
+      const plan = await planRollback(app.gateway.client, { prefix: bytesOf(prefix) }, revision, {
         signal,
         onProgress,
       }).catch((error) => {

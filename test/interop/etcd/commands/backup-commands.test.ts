@@ -98,6 +98,11 @@ test('a restored cluster begins a timeline, and an unrelated cluster is refused'
     await rollback(`--revision=3 --from-backup=${url} --timeline=1`).output(),
     /^update "k"\n/,
   );
+  await otherClient.kv.put('k2', 'not the exact key');
+  assert.match(
+    await rollback(`--exact --revision=3 --from-backup=${url} --timeline=1`).output(),
+    /^update "k"\n1 to change/,
+  );
   assert.equal((await otherClient.kv.get('k'))?.text, 'still writable');
   const { auth, tenant } = otherClient.rpc;
   for (const name of ['root', 'red']) await auth.userAdd({ name, password: name });

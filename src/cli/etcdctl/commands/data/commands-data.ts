@@ -78,7 +78,7 @@ const ROWS: readonly CommandRow[] = [
     examples: '  etcdctl rollback /config/ --revision 1200 --yes',
     operands: '<prefix>',
     operandCount: 1,
-    summary: 'Puts the keys under a prefix back to an earlier revision',
+    summary: 'Puts the keys under a prefix, or one key, back to an earlier revision',
     flags: [
       ...POINT_FLAGS,
       flag(
@@ -86,6 +86,7 @@ const ROWS: readonly CommandRow[] = [
         'string',
         "Read the old keys from this backup URL, not from the cluster's history",
       ),
+      flag('exact', 'bool', 'Roll back only this key, not every key that starts with it'),
       flag('yes', 'bool', 'Write the changes instead of only showing them'),
       flag('list', 'bool', 'With --yes, list every change even if there are more than 100'),
       flag('include-leased', 'bool', 'Also change keys on live leases, such as held locks'),

@@ -1,4 +1,4 @@
-// `rollback`: puts a prefix back to an earlier state, from the cluster's history or a backup.
+// `rollback`: puts a prefix or one key back to an earlier state, from the cluster's history or a backup.
 
 import { fromLatin1 } from '../../../../base/bytes.js';
 import { quote } from '../../../../base/quote.js';
@@ -108,7 +108,8 @@ function leaseObjection({ flags }: Invocation, { changes }: RollbackPlan): strin
   );
 }
 
-function checkFlags({ flags }: Invocation): void {
+function checkFlags({ flags, operands }: Invocation): void {
+  if (flags.boolean('exact') && operands[0] === '') throw badArguments('--exact requires a key');
   if (flags.boolean('include-leased') && flags.boolean('skip-leased'))
     throw badArguments('--include-leased and --skip-leased cannot be set at the same time');
   const stray = ['time', 'timeline', 'backup-key-file'].find((name) => flags.isGiven(name));
@@ -120,7 +121,8 @@ function checkFlags({ flags }: Invocation): void {
 }
 
 async function readBackup(call: Invocation, client: Client): Promise<Source> {
-  const range = prefixRange(call.byteOperands[0]);
+  const [key] = call.byteOperands;
+  const range = call.flags.boolean('exact') ? { key, rangeEnd: `${key}\0` } : prefixRange(key);
   // An archive has the keys as root sees them. Compared with a tenant's view, all would differ.
   const { header } = await client.rpc.auth.userList({}, call.limit).catch((error: unknown) => {
     if (!hasReason(error, 'permissionDenied')) throw error;
@@ -138,11 +140,12 @@ async function makePlan(
   { revision, keys }: Source,
 ): Promise<RollbackPlan> {
   const progress = new Progress('comparing');
-  const prefix = fromLatin1(call.byteOperands[0]);
+  const key = fromLatin1(call.byteOperands[0]);
+  const range = call.flags.boolean('exact') ? key : { prefix: key };
   try {
     // Only this read has the command's timeout, because a large prefix takes longer to compare.
-    await client.kv.count({ prefix }, call.limit);
-    return await planRollback(client, prefix, keys === undefined ? revision : [keys], {
+    await client.kv.count(range, call.limit);
+    return await planRollback(client, range, keys === undefined ? revision : [keys], {
       onProgress: (count) => progress.tell(`${count} keys`),
     });
   } catch (error) {
