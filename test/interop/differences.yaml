@@ -174,7 +174,7 @@ C10:
   ours: retries
   reason: An election should not stop a mirror
 C11:
-  request: a failed connection, `auth enable` without a root user, an empty `--lease`, a piped password that is cut at its first word, an unsupported `-w`
+  request: a failed connection, a timeout, a mistyped flag or variable, `auth enable` without a root user, an empty `--lease`, a piped password that is cut at its first word, an unsupported `-w`
   theirs: the error, if any; for a connection, also the client library's log
   ours: the same error, and a line that starts with `Hint:`
   reason: The hint names the cause and what to type
@@ -198,6 +198,16 @@ C15:
   theirs: exit code 0
   ours: the same rows, then an error with the cluster IDs and exit code 1
   reason: A client with these endpoints reads and writes both clusters
+C16:
+  request: an unknown subcommand
+  theirs: help with exit code 0
+  ours: an error with the nearest subcommand, exit code 1
+  reason: A script must not succeed without running its command
+C17:
+  request: an unknown variable other than `ETCDCTL_API`
+  theirs: the warning has its value
+  ours: the value is masked
+  reason: It may be a password under a mistyped name
 
 # etcdutl: test/interop/etcd/commands/our-etcdutl.test.ts
 U1:
@@ -230,6 +240,16 @@ U6:
   theirs: unknown command
   ours: lists, verifies and restores a continuous backup
   reason: It is an extension, unrelated to the `backup` command of 3.5
+U7:
+  request: an unknown subcommand
+  theirs: help with exit code 0
+  ours: an error with the nearest subcommand, exit code 1
+  reason: See C16
+U8:
+  request: a mistyped flag
+  theirs: the error
+  ours: the same error, and a line that starts with `Hint:`
+  reason: See C11
 
 # JSON gateway: test/interop/clients/gateway.slow.test.ts
 G1:

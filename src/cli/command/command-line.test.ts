@@ -40,7 +40,7 @@ test('an unknown subcommand of an extension is an error that lists the subcomman
   const root: AnyRow = { ...ROOT, commands: [group, leaf] };
   assert.equal(
     findCommand(root, ['tenant', 'create', 'shop']),
-    'unknown command "create" for "ctl tenant"; use one of: add, list',
+    'unknown command "create" for "ctl tenant"; use one of: add, list\nHint: did you mean "ctl tenant add"?',
   );
   assert.deepEqual(findCommand(root, ['tenant']), { path: [root, group], args: [] });
   assert.deepEqual(findCommand(root, ['incr', 'key']), { path: [root, leaf], args: ['key'] });

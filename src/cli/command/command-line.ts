@@ -8,6 +8,7 @@ import type { AnyRow, CommandRow } from './command-row.js';
 import { editDistance } from './edit-distance.js';
 import { type FlagRow, flag } from './flag-row.js';
 import { quote } from './go-text.js';
+import { commandHint } from './suggestions.js';
 
 export interface FoundCommand<Call> {
   /** From the root to the command itself. */
@@ -37,19 +38,23 @@ export function findCommand<Call>(
     if (name === undefined) return { path, args: left };
     const next = commandNamed(commandOf(path), name);
     if (next === undefined) {
-      // Go etcd's command groups print their help and succeed, which hides a typo from a script.
+      // In Go etcd's groups, --help and errors in flags come first, so the caller reports the name.
       const { isExtension, commands, hints } = commandOf(path);
       if (hints?.has(name)) return unknownCommand(commandOf(path), name);
-      if (isExtension && commands !== undefined) {
-        const group = path.map((row) => row.name).join(' ');
-        const names = commands.map((row) => row.name).join(', ');
-        return `unknown command ${quote(name)} for ${quote(group)}; use one of: ${names}`;
-      }
+      if (isExtension && commands !== undefined) return unknownSubcommand(path, name);
       return path.length === 1 ? unknownCommand(root, name) : { path, args: left };
     }
     left = without(path, left, name);
     path = [...path, next];
   }
+}
+
+/** The error for a word that is not a command of the group at the end of `path`. */
+export function unknownSubcommand(path: readonly AnyRow[], typed: string): string {
+  const group = path.map((row) => row.name).join(' ');
+  const names = commandOf(path).commands?.map((row) => row.name) ?? [];
+  const error = `unknown command ${quote(typed)} for ${quote(group)}`;
+  return `${error}; use one of: ${names.join(', ')}${commandHint(path, typed)}`;
 }
 
 function commandNamed<Call>(parent: CommandRow<Call>, name: string): CommandRow<Call> | undefined {
@@ -73,7 +78,7 @@ export function ownFlagsOf(path: readonly AnyRow[]): FlagRow[] {
 }
 
 /** The arguments that are neither flags nor, as far as one can tell, their values. */
-function operandsOf(path: readonly AnyRow[], args: readonly string[]): string[] {
+export function operandsOf(path: readonly AnyRow[], args: readonly string[]): string[] {
   const rows = flagsOf(path);
   const operands: string[] = [];
   for (let i = 0; i < args.length; i++) {

@@ -5,7 +5,7 @@
 // Source: spf13/cobra command.go.
 
 import { resolverProcess } from '../../host/node/dns/resolver-process.js';
-import { commandOf, findCommand, flagsOf } from './command-line.js';
+import { commandOf, findCommand, flagsOf, operandsOf, unknownSubcommand } from './command-line.js';
 import type { AnyRow, CommandRow } from './command-row.js';
 import { ExitCode, type Failure } from './failure.js';
 import type { FlagRow } from './flag-row.js';
@@ -14,6 +14,7 @@ import { quote } from './go-text.js';
 import { helpText, usageText } from './help-text.js';
 import { Output, type Outputs } from './output.js';
 import { strayWarning } from './stray-characters.js';
+import { commandHint, flagHint } from './suggestions.js';
 
 const PATH_OR_NAME = /(dir|file|cert|key|name|namespace|prefix|token|user|cluster|srv)$/;
 
@@ -80,15 +81,21 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
     complete !== undefined && args[0] === complete.name
       ? { path: [root, complete], args: ['--', ...args.slice(1)] }
       : findCommand(root, args);
-  if (typeof found === 'string') {
-    return refuse(outputs, found, `Run '${root.name} --help' for usage.\n`);
-  }
+  const seeHelp = `Run '${root.name} --help' for usage.\n`;
+  if (typeof found === 'string') return refuse(outputs, found, seeHelp);
   const { path } = found;
   const rows = flagsOf(path);
   const typed = parseFlags(rows, found.args, path.at(-1)?.takesNegativeNumbers);
-  if (typeof typed === 'string') return refuse(outputs, typed, `${usageText(path)}\n`);
+  if (typeof typed === 'string') {
+    // After a mistyped subcommand, its flags are unknown too.
+    const hint = commandHint(path, operandsOf(path, found.args)[0] ?? '') || flagHint(rows, typed);
+    return refuse(outputs, typed + hint, `${usageText(path)}\n`);
+  }
   const parsed = withDataDirOperand(commandOf(path), typed);
   const { load } = commandOf(path);
+  // Go etcd prints the group's help and succeeds, which hides a typo from a script.
+  if (load === undefined && !parsed.wantsHelp && parsed.operands.length > 0)
+    return refuse(outputs, unknownSubcommand(path, parsed.operands[0]), seeHelp);
   if (parsed.wantsHelp || load === undefined) {
     outputs.out.write(helpText(path));
     return ExitCode.success;

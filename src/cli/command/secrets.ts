@@ -1,9 +1,8 @@
-// What must not stand in a log: passwords that came by a flag or a variable. Images of etcd bring
-// variables of their own beside etcd's (ETCD_ROOT_PASSWORD), so names decide, not the option table.
+// What must not stand in a log: passwords that came by a flag or a variable.
 
-const SECRET_NAME = /passw|secret|credential/i;
+const SECRET_NAME = /pas+w|secret|credential/i;
 /** `name:password` is one value for etcd. */
-const ACCOUNT_NAME = /^(-{0,2}(discovery|join)-user|ETCD\w*_USER(NAME)?)$/;
+const ACCOUNT_NAME = /^(-{0,2}(discovery|join)-user|ETCD\w*_USER)$/;
 const MASK = '***';
 
 /** The value of what is called `name`, as it may be told. */
@@ -11,6 +10,11 @@ export function maskValue(name: string, value: string): string {
   if (SECRET_NAME.test(name)) return value === '' ? '' : MASK;
   if (ACCOUNT_NAME.test(name)) return value.replace(/:.*$/s, `:${MASK}`);
   return value.replace(/(:\/\/[^:/@]*):[^/]*@/g, `$1:${MASK}@`);
+}
+
+/** Any unknown variable may be a mistyped password, so the log gets only its name. */
+export function maskUnknownVariable(name: string, value: string | undefined): string {
+  return `${name}=${value ? MASK : ''}`;
 }
 
 /** A command line as it may be told. */

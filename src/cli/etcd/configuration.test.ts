@@ -374,6 +374,7 @@ test('variables fill in what no flag said, and passwords are not told', async ()
     ETCD_DATA_DIR: '/d',
     ETCD_MAX_WALS: '',
     ETCD_ROOT_PASSWORD: 'rosebud',
+    ETCD_JOIN_USR: 'root:rosebud',
     ETCD_DISCOVERY_PASSWORD: 'rosebud',
     ETCD_EXPERIMENTAL_MAX_LEARNERS: '3',
   };

@@ -15,7 +15,7 @@ import { booleanHint, type FlagRefusal, parseFlags } from './flags.js';
 import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
 import { OptionReader } from '../../config/option-reader.js';
 import { optionsFromVariables, variableAdvice, withVariableAdvice } from './added-variables.js';
-import { unknownKeyAdvice } from './option-advice.js';
+import { operandAdvice, unknownKeyAdvice } from './option-advice.js';
 import { maskArguments } from '../command/secrets.js';
 import { causeOf, withHint } from './start-hints.js';
 import type { ServerLog } from '../log/server-log.js';
@@ -69,7 +69,9 @@ export async function configure(around: Surroundings): Promise<Configuration> {
   const leftover = rest[0];
   if (leftover !== undefined) {
     const isListItem = /^,|:\/\//.test(leftover);
-    const hint = isListItem ? LIST_HINT : booleanHint(around.args, parsed.given);
+    const hint = isListItem
+      ? LIST_HINT
+      : (booleanHint(around.args, parsed.given) ?? operandAdvice(leftover));
     return refuse(around, early, `${quote(leftover)} is not a valid flag`, hint);
   }
   if (values.get('version') !== undefined && new OptionReader(values).boolean('version')) {

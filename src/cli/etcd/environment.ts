@@ -9,7 +9,7 @@ import { quote } from '../command/go-text.js';
 import { valueComplaint } from '../../config/option-values.js';
 import { valueAdvice } from '../../config/value-advice.js';
 import { unknownOptionAdvice } from './option-advice.js';
-import { maskValue } from '../command/secrets.js';
+import { maskUnknownVariable, maskValue } from '../command/secrets.js';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -86,7 +86,7 @@ function isShadowed(
       return true;
     }
     log.warn('unrecognized environment variable', {
-      'environment-variable': `${name}=${maskValue(name, value ?? '')}`,
+      'environment-variable': maskUnknownVariable(name, value),
     });
     const hint = OPTIONS.some((row) => variableOf(row.name) === name)
       ? `${name} is empty, so it has no effect`

@@ -3,13 +3,8 @@
 
 import { isNearName } from '../../config/option-row.js';
 import { OPTIONS } from '../../config/options.js';
-import { editDistance } from '../command/edit-distance.js';
+import { nearestName } from '../command/edit-distance.js';
 import { explainRemoved } from './removed-options.js';
-
-/** Two swapped letters count as two. */
-const DISTANCE_MAX = 2;
-/** A short name is near too many others. */
-const CHARACTERS_PER_EDIT = 4;
 
 /** `spell` writes the name of an option as the user has to. */
 export function unknownOptionAdvice(
@@ -21,6 +16,14 @@ export function unknownOptionAdvice(
   if (removed !== undefined) return removed;
   const nearest = nearestOption(dashed);
   return nearest && `did you mean ${spell(nearest)}?`;
+}
+
+/** For an argument that is not a flag: a proxy's command, or an option without its dashes. */
+export function operandAdvice(operand: string): string | undefined {
+  const command = nearestName(operand, ['gateway', 'grpc-proxy']);
+  if (command !== undefined) return `did you mean etcd ${command}?`;
+  const option = nearestOption(withDashes(operand.split('=')[0]));
+  return option && `did you mean --${option}?`;
 }
 
 /** A few flags have no key in the configuration file. */
@@ -38,15 +41,6 @@ function withDashes(name: string): string {
 }
 
 function nearestOption(name: string): string | undefined {
-  let nearest: string | undefined;
-  let distanceMax = Math.min(DISTANCE_MAX, Math.floor(name.length / CHARACTERS_PER_EDIT));
-  for (const { name: option } of OPTIONS) {
-    if (isNearName(option, name)) return option;
-    if (Math.abs(option.length - name.length) > distanceMax) continue;
-    const distance = editDistance(option, name);
-    if (distance > distanceMax) continue;
-    nearest = option;
-    distanceMax = distance - 1;
-  }
-  return nearest;
+  const names = OPTIONS.map((row) => row.name);
+  return names.find((option) => isNearName(option, name)) ?? nearestName(name, names);
 }

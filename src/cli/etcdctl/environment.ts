@@ -12,10 +12,13 @@ import { type FlagValues, valueComplaint } from '../command/flag-set.js';
 import { durationText } from '../../base/quantities.js';
 import { quote } from '../command/go-text.js';
 import type { CommandContext } from './command-context.js';
-import { maskValue } from '../command/secrets.js';
+import { maskUnknownVariable, maskValue } from '../command/secrets.js';
 import { strayWarning } from '../command/stray-characters.js';
+import { meantFlag } from '../command/suggestions.js';
 
 const PREFIX = 'ETCDCTL_';
+/** Many scripts still set it for etcdctl 3.3. Its warning is the same as Go etcd's. */
+const API = 'ETCDCTL_API';
 /** The command `watch` reads these itself. */
 const OF_WATCH = ['ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'];
 
@@ -56,8 +59,11 @@ export function readEnvironment(call: CommandContext): void {
   for (const [name, value] of Object.entries(environment).sort(([a], [b]) => (a < b ? -1 : 1))) {
     if (!name.startsWith(PREFIX) || used.has(name)) continue;
     log.warn('unrecognized environment variable', {
-      'environment-variable': `${name}=${maskValue(name, value ?? '')}`,
+      'environment-variable': name === API ? `${name}=${value}` : maskUnknownVariable(name, value),
     });
+    const meant = meantFlag(rows, name.slice(PREFIX.length));
+    if (meant !== undefined && variableOf(meant) !== name)
+      call.warn(`Hint: did you mean ${variableOf(meant)}?`);
   }
   if (flags.boolean('debug')) printValues(call, rows);
 }

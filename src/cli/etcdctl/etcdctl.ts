@@ -10,7 +10,6 @@ import { Invocation } from './invocation.js';
 
 /** Whatever is neither a failure nor an answer of the cluster is a fault of this program. */
 async function failureOf(error: unknown, call: Invocation): Promise<Failure> {
-  call.hints.report();
   if (error instanceof Failure) return error;
   const { EtcdError } = await import('../../client/client.js');
   if (!(error instanceof EtcdError)) throw error;
@@ -28,7 +27,11 @@ runToExit({
   complete: COMPLETE,
   outputs,
   callOf: (parts) => new Invocation(parts, { ...outputs, input, environment: process.env }),
-  failureOf,
+  failureOf: async (error, call) => {
+    const failure = await failureOf(error, call);
+    await call.hints.report(failure.message);
+    return failure;
+  },
   // The process usually exits first, which saves 3 ms. With a slow reader of its output, it does not.
   close: (call) => void setImmediate(() => call.close()),
 });

@@ -80,7 +80,7 @@ test('a server that dies in the middle of a put', async (t) => {
   process.kill(pid, 'SIGSTOP');
   const slow = new Etcdctl(t, server, 'put a b --command-timeout=300ms');
   assert.equal(await slow.exit(), 1);
-  assert.equal(slow.stderr, 'Error: context deadline exceeded\n');
+  assert.match(slow.stderr, /^Hint: run "etcdctl doctor".*\nError: context deadline exceeded\n$/);
   await server.kill9();
   // If the deadline passes before the connection fails, there is no cause to report.
   const refused = await eventually(async () => {

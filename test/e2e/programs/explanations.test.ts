@@ -95,7 +95,7 @@ test('a failed connection names the endpoint, the cause and the setting', async 
     const { status, stderr } = await eventually(async () => {
       const result = await etcdctlOn(endpoint)(`${line} --command-timeout=${timeoutMs}ms`);
       timeoutMs += 500;
-      assert.match(result.stderr, /^Hint: /m);
+      assert.match(result.stderr, /^Hint: cannot connect/m);
       return result;
     });
     assert.equal(status, 1, stderr);

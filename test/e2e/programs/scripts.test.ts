@@ -36,8 +36,8 @@ function shellOf(t, env = {}) {
 
 test('etcdctl logs no password from a variable or a flag', async (t) => {
   const sh = shellOf(t, { ETCDCTL_ENDPOINTS: (await startServer(t)).clientUrl });
-  const misspelled = await sh.ok('ETCDCTL_PASSWD=hunter2 ETCDCTL_USERNAME=a:hunter2 etcdctl get a');
-  assert.match(misspelled.stderr, /ETCDCTL_PASSWD=\*{3}.*ETCDCTL_USERNAME=a:\*{3}/s);
+  const misspelled = await sh.ok('ETCDCTL_PASWORD=hunter2 ETCDCTL_USR=a:hunter2 etcdctl get a');
+  assert.match(misspelled.stderr, /PASWORD=\*{3}.*mean ETCDCTL_PASSWORD\?.*ETCDCTL_USR=\*{3}/s);
   const debugged = await sh.ok('etcdctl --debug --user root:hunter2 get a');
   assert.match(debugged.stderr, /^ETCDCTL_USER=root:\*{3}$/m);
   assert.doesNotMatch(misspelled.stderr + debugged.stderr, /hunter2/);

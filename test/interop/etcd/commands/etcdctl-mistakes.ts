@@ -28,7 +28,9 @@ const helps: Command[] = [
   ...HELP_OF.map((name) => run(`${name} --help`)),
   run('help lease grant'),
   run('help nope'),
-  run('lease bogus'),
+  run('lease bogus', { differs: 'C16' }),
+  run('lease bogus --help'),
+  run('get a --prefx', { status: 1 }),
   run('member'),
   run('snapshot status x', { differs: 'C8' }),
   run('get a --help b'),
@@ -178,6 +180,7 @@ const environment: Command[] = [
   run('get a --endpoints=127.0.0.1:1', { env: { ETCDCTL_ENDPOINTS: 'x:1' }, status: 1 }),
   run(`${NOWHERE} --debug`, { status: 1, differs: 'C6' }),
   run(NOWHERE, { env: { ETCDCTL_API: '3' }, status: 1 }),
+  run(NOWHERE, { env: { ETCDCTL_PASWORD: 'a' }, status: 1, differs: 'C17' }),
   run(NOWHERE, { env: { ETCDCTL_DIAL_TIMEOUT: 'abc' }, status: 1, differs: 'C3' }),
 ];
 

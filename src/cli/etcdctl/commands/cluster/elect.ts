@@ -27,7 +27,11 @@ async function listen(call: Invocation, client: Client, name: string): Promise<v
   const asked = untilSignal();
   const leaders = client.election(name).observeResponses();
   asked.addEventListener('abort', () => void leaders.return?.(), { once: true });
-  for await (const response of leaders) call.print('get', { response, valuesOnly: false });
+  const responded = call.hints.awaitResponse(client);
+  for await (const response of leaders) {
+    responded();
+    call.print('get', { response, valuesOnly: false });
+  }
   if (!asked.aborted) throw new Failure(ExitCode.error, 'elect: observer lost');
 }
 

@@ -36,9 +36,11 @@ export async function timeToLive(call: Invocation): Promise<void> {
   const id = leaseOperand(call, 'lease timetolive command needs lease ID as argument');
   const withKeys = call.flags.boolean('keys');
   const client = await call.connect('leaseTimeToLive');
+  const responded = call.hints.awaitResponse(client);
   const response = await called('', ExitCode.badConnection, () =>
     client.rpc.lease.leaseTimeToLive({ id, keys: withKeys }, call.givenLimit),
   );
+  responded();
   call.print('leaseTimeToLive', { response, withKeys });
 }
 
@@ -57,10 +59,12 @@ export async function keepAlive(call: Invocation): Promise<void> {
   const isOnce = call.flags.boolean('once');
   await called('', ExitCode.badConnection, async () => {
     const responses = client.keepAliveResponses(id);
+    const responded = call.hints.awaitResponse(client);
     const timeoutMs = Math.min(call.givenLimit.timeoutMs, TIMER_MS_MAX);
     if (isOnce) setTimeout(() => void responses.return?.(), timeoutMs).unref();
     try {
       for await (const response of responses) {
+        responded();
         call.print('leaseKeepAlive', { response });
         if (isOnce) return;
       }
