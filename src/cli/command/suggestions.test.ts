@@ -48,9 +48,10 @@ test('an unknown subcommand gets the nearest one of its group, or none', () => {
 });
 
 test('the nearest name is within one edit per four characters, and two at most', () => {
-  assert.equal(nearestName('abc', ['abd']), undefined);
+  assert.equal(nearestName('abc', ['abd', 'acb']), undefined);
   assert.equal(nearestName('abcd', ['abxy', 'dcba', 'abdc']), 'abdc');
   assert.equal(nearestName('abcdefgh', ['abcdef', 'abcdefg', 'abcdefgx']), 'abcdefg');
+  assert.equal(nearestName('xabcd', ['abcd']), 'abcd');
   assert.equal(nearestName('abcdefgh', ['abcdef']), 'abcdef');
   assert.equal(nearestName('abcdefghijkl', ['abcdefghixyz']), undefined);
 });
