@@ -26,8 +26,12 @@ export function cellsOf({ ours, peer }: Pair): string[] {
   );
   if (peer.includes(0)) return [...medians, '', ''];
   const ratios = ours.map((value, round) => value / peer[round]);
-  const spread = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-  return [...medians, median(ratios).toFixed(2), spread];
+  const ratio = median(ratios).toFixed(2);
+  if (ratios.length === 1) return [...medians, ratio, ''];
+  const [lowest, highest] = [Math.min(...ratios), Math.max(...ratios)];
+  const isLevel = lowest <= 1 && highest >= 1;
+  const spread = `${lowest.toFixed(2)} to ${highest.toFixed(2)}`;
+  return [...medians, isLevel ? `level (${ratio})` : ratio, spread];
 }
 
 export function linesOf(samples: Samples): string[][] {
