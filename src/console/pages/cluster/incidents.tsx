@@ -131,8 +131,8 @@ function MissingMember({ cluster, member }: { cluster: Cluster; member: Member }
       </p>
       <p>
         <b>Next step:</b> start etcd on its host, and check that member {cluster.local?.label} can
-        reach <code>{member.peerUrls.join(', ')}</code>. If its data is lost, remove the member
-        first and then add a replacement:{' '}
+        reach <code>{member.peerUrls.join(', ')}</code>. If its data is lost, replace it with{' '}
+        <code>etcdctl member join</code>, which also removes its old ID:{' '}
         <Cited text={`see "Replace a member" in ${RECOVERY_PAGE}.`} />
       </p>
       {session.isRoot && (
