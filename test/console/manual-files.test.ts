@@ -24,6 +24,10 @@ const SEARCHES = {
   'database space exceeded': 'docs/operating/TROUBLESHOOTING.md#request-errors',
   'replace member': `${RECOVERY_PAGE}#replace-a-member`,
   'renew certificate': 'docs/operating/CERTIFICATES.md#renew-certificates',
+  'corrupted database': 'docs/operating/TROUBLESHOOTING.md#the-database-is-corrupted',
+  'two data centers': 'docs/operating/CLUSTER.md#two-or-three-sites',
+  'member 8e9e05c52164694d has already been bootstrapped':
+    'docs/operating/TROUBLESHOOTING.md#startup-errors',
   'restore snap': 'docs/operating/BACKUP.md#restore-a-snapshot',
 };
 
@@ -95,6 +99,16 @@ test('the manual of a member', async (t) => {
       const found = search.find(query).hits.map(({ path, section }) => `${path}#${section}`);
       assert.ok(found.slice(0, 3).includes(wanted), `${query}: ${found.slice(0, 6).join(' ')}`);
     }
+  });
+
+  await t.test('the name of each packaged alert finds its own section first', async () => {
+    const search = await ManualSearch.of(manual, async () => {});
+    const alerts = filesIn('packaging').flatMap(
+      (path) => read(path).match(/(?<=- alert: )\w+/g) ?? [],
+    );
+    assert.ok(alerts.includes('EtcdVoterDown'));
+    for (const alert of alerts)
+      assert.ok(search.find(alert).hits[0]?.section.includes(alert.toLowerCase()), alert);
   });
 
   await t.test("the image's build context has all its files", () => {

@@ -9,6 +9,7 @@ import { startServer } from '../harness/built-server.js';
 import { startCluster } from '../harness/cluster-processes.js';
 import { eventually } from '../harness/eventually.js';
 import { OUR_ETCD } from '../harness/oracles.js';
+import { REPORT_TITLES } from './report-titles.js';
 import { NETWORK_ERRORS, PASSWORD } from './stage.js';
 
 const PROCEDURE = 'Recover from quorum loss';
@@ -155,6 +156,46 @@ async function reading(t: TestContext, browser: Browser): Promise<void> {
     await assertShows(page, PROCEDURE);
     await page.tab.goBack();
     await page.read('.manual-results li', PROCEDURE);
+  });
+
+  await t.test('the titles of public reports find their sections', async (own) => {
+    const missed = [];
+    for (const [wanted, titles] of Object.entries(REPORT_TITLES)) {
+      for (const title of Object.values(titles)) {
+        await page.go('#manual');
+        await page.gone('.manual-results');
+        await page.tab.fill('.search', title);
+        await page.read('.manual-results li');
+        const links = page.tab.locator('.manual-results li:nth-child(-n + 3) a');
+        const found = (await links.evaluateAll((all) => all.map(({ hash }) => hash)))
+          .map((hash) => new URLSearchParams(hash.split('?')[1]))
+          .map((place) => `${place.get('path')}#${place.get('section')}`);
+        if (!found.includes(wanted)) missed.push(title);
+      }
+    }
+    own.diagnostic(`${missed.length} of 40 missed`);
+    assert.ok(missed.length <= 8, missed.join('\n'));
+  });
+
+  await t.test('no line ends with the dashes of a flag', async () => {
+    await page.go('#manual?path=docs/reference/OPTIONS.md');
+    await page.read('.manual td code', '--quota-backend-bytes');
+    await page.show({ width: 375, height: 667 });
+    const lineCounts = await page.find('.manual article').evaluate((article) => {
+      const counts = new Set();
+      const texts = document.createTreeWalker(article, NodeFilter.SHOW_TEXT);
+      while (texts.nextNode()) {
+        for (const { index } of texts.currentNode.data.matchAll(/--\w/g)) {
+          const range = new Range();
+          range.setStart(texts.currentNode, index);
+          range.setEnd(texts.currentNode, index + 3);
+          counts.add(new Set([...range.getClientRects()].map(({ top }) => top)).size);
+        }
+      }
+      return [...counts];
+    });
+    await page.show(DESK);
+    assert.deepEqual(lineCounts, [1]);
   });
 
   await t.test('a result in a long table leads to its row', async () => {

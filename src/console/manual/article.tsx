@@ -70,18 +70,25 @@ function views(tokens: readonly Token[], resolve: Resolve): ComponentChildren[] 
       case 'code':
         return <CodeBlock text={token.text} info={token.lang} />;
       case 'codespan':
-        return <code>{token.text}</code>;
+        return <code>{textViews(token.text)}</code>;
       case 'br':
       case 'hr':
         return createElement(token.type, null);
       case 'checkbox':
         return token.checked ? '☑ ' : '☐ ';
       case 'text':
-        return token.tokens ? views(token.tokens, resolve) : plainText([token]);
+        return token.tokens ? views(token.tokens, resolve) : textViews(plainText([token]));
       default:
         return plainText([token]);
     }
   });
+}
+
+/** Browsers may break a line after any hyphen, so a flag's dashes are tied to its first word. */
+function textViews(text: string): ComponentChildren {
+  return text
+    .split(/((?<![\w-])--?\w+)/)
+    .map((part, at) => (at % 2 === 0 ? part : createElement('span', { class: 'dashes' }, part)));
 }
 
 /** The console's own heading is the h1. */

@@ -31,8 +31,6 @@ export function CodeBlock({ text, info = '' }: { text: string; info?: string }):
   const grammar = GRAMMARS.get(language);
   return (
     <figure class="code-block">
-      {/* Mermaid draws with inline styles and HTML, which the content security policy forbids. */}
-      {language === 'mermaid' && <figcaption class="quiet">Diagram in Mermaid syntax</figcaption>}
       <Pre>{grammar === undefined ? text : spans(tokenize(text, grammar))}</Pre>
       <CopyButton text={text} />
     </figure>

@@ -24,7 +24,7 @@ function textOf(fragments) {
 test('a heading ranks above text, and a phrase above its words', async () => {
   assert.deepEqual(await ranking('## A\nquota\n## Quota\nb', 'quota'), ['quota', 'a']);
   const markdown = '## A\nleader, no\n## B\nIt has `no leader` now.\n## C\nleader';
-  assert.deepEqual(await ranking(markdown, 'no leader'), ['b', 'a']);
+  assert.deepEqual(await ranking(markdown, 'no leader'), ['b', 'a', 'c']);
 });
 
 test('procedures rank above reference pages, and those above the changelog', async () => {
@@ -43,6 +43,13 @@ test('flags, metrics, prefixes and plurals are found, but not comments', async (
   assert.deepEqual(await ranking(markdown, 'has_leader'), ['b']);
   for (const query of ['hidden', '', '(['])
     assert.deepEqual(await ranking('<!-- hidden -->', query), [], query);
+});
+
+test('other forms of a word are found, and stop words count only by themselves', async () => {
+  const markdown = '## A\nRestore a corrupt database.\n## B\nWhy is it so?';
+  for (const query of ['restoring', 'corruption', 'DB', 'why is it corrupted'])
+    assert.deepEqual(await ranking(markdown, query), ['a'], query);
+  assert.deepEqual(await ranking(markdown, 'why'), ['b']);
 });
 
 test('a pasted error is found without the prefixes of the client and the server', async () => {

@@ -1,11 +1,11 @@
 // Searches the sections of all pages. MiniSearch ranks them by BM25. A match in a heading, the exact
 // phrase, and a page with procedures count more; pages for contributors and source files count less.
 
-import MiniSearch, { type SearchOptions, type SearchResult } from 'minisearch';
+import MiniSearch, { type SearchResult } from 'minisearch';
 import { INDEX_PATH, type Manual } from './manual.js';
 import { type ManualPage, plainText } from './markdown.js';
 import { type Fragment, marked, snippetOf } from './snippet.js';
-import { phraseOf, termOf, wordsOf } from './words.js';
+import { excerptOf, keywordsOf, phraseOf, termOf, wordsOf } from './words.js';
 
 const HITS_MAX = 40;
 const QUERY_WORDS_MAX = 32;
@@ -13,12 +13,16 @@ const FIELD_WEIGHTS = { title: 4, pageTitle: 1.5, text: 1 };
 const PHRASE_WEIGHT = 3;
 /** What clients put before a pasted error. The manual lists the errors without them. */
 const ERROR_PREFIXES = /^\s*(Error: |rpc error: code = \w+ desc = |etcdserver: |mvcc: )+(?=\S)/;
-/** Tried in order, until one finds something: all words, all with typing errors, any word. */
-const ATTEMPTS: readonly SearchOptions[] = [
-  { combineWith: 'AND' },
-  { combineWith: 'AND', fuzzy: (term) => term.length > 3 && (term.length > 5 ? 2 : 1) },
-  { combineWith: 'OR' },
+/** By the start of the path. The first match counts. */
+const PAGE_WEIGHTS: readonly (readonly [string, number])[] = [
+  ['docs/operating/TROUBLESHOOTING.md', 2],
+  ['docs/operating/UPGRADING.md', 1],
+  ['docs/operating/', 1.7],
+  ['docs/reference/', 0.8],
+  [INDEX_PATH, 0.4],
+  ['docs/', 1.1],
 ];
+const OTHER_PAGES_WEIGHT = 0.3;
 
 export interface Hit {
   readonly path: string;
@@ -53,7 +57,6 @@ export class ManualSearch {
     fields: Object.keys(FIELD_WEIGHTS),
     tokenize: wordsOf,
     processTerm: termOf,
-    searchOptions: { boost: FIELD_WEIGHTS, prefix: (term) => term.length > 2 },
   });
 
   /** `pause` runs after each page, so that the browser can handle input meanwhile. */
@@ -68,19 +71,29 @@ export class ManualSearch {
   }
 
   find(input: string): Results {
-    const query = wordsOf(input.replace(ERROR_PREFIXES, '')).slice(0, QUERY_WORDS_MAX).join(' ');
-    const phrase = phraseOf(query);
-    for (const [attempt, options] of ATTEMPTS.entries()) {
-      const found = this.index.search(query, options);
-      if (found.length === 0) continue;
-      const hits = found
-        .map((result) => ({ result, score: this.scoreOf(result, phrase) }))
-        .sort((a, b) => b.score - a.score)
-        .slice(0, HITS_MAX)
-        .map(({ result }) => this.hitOf(result, query));
-      return { hits, count: found.length, isExact: attempt === 0 };
-    }
-    return { hits: [], count: 0, isExact: true };
+    const words = wordsOf(input.replace(ERROR_PREFIXES, '')).slice(0, QUERY_WORDS_MAX);
+    const query = words.join(' ');
+    const phrase = excerptOf(words);
+    const keywords = keywordsOf(words);
+    const terms = new Set(keywords.map(termOf));
+    const unknown = new Set(keywords.filter((word) => !this.hasPrefix(word)).map(termOf));
+    // A sentence has words that its section lacks, so a section needs only one of them.
+    const found = this.index.search(keywords.join(' '), {
+      boost: FIELD_WEIGHTS,
+      prefix: (term) => term.length > 2,
+      fuzzy: (term) => unknown.has(term) && term.length > 3 && (term.length > 5 ? 2 : 1),
+    });
+    const hits = found
+      .map((result) => ({ result, score: this.scoreOf(result, phrase) }))
+      .sort((a, b) => b.score - a.score)
+      .slice(0, HITS_MAX)
+      .map(({ result }) => this.hitOf(result, query));
+    const hasAll = found.some(({ queryTerms }) => queryTerms.length === terms.size);
+    return { hits, count: found.length, isExact: hasAll && unknown.size === 0 };
+  }
+
+  private hasPrefix(word: string): boolean {
+    return this.index.search(word, { prefix: word.length > 2 }).length > 0;
   }
 
   private add({ path, title: pageTitle, sections }: ManualPage): void {
@@ -109,6 +122,5 @@ export class ManualSearch {
 }
 
 function weightOf(path: string): number {
-  if (path.startsWith('docs/operating/')) return 1.5;
-  return path.startsWith('docs/') && path !== INDEX_PATH ? 1 : 0.4;
+  return PAGE_WEIGHTS.find(([start]) => path.startsWith(start))?.[1] ?? OTHER_PAGES_WEIGHT;
 }
