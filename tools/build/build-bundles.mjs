@@ -146,8 +146,10 @@ async function settingsOf(name) {
         plugins: [YAML, INLINED_FILES],
       };
     case 'etcdutl.cjs':
-    case 'snapshot-commands.cjs':
       return { plugins: [INLINED_FILES, RECORD_YAML] };
+    case 'snapshot-commands.cjs':
+      // Minified like the rest of etcdctl, which loads it.
+      return { minify: true, lineLimit: 200, plugins: [INLINED_FILES, RECORD_YAML] };
     case 'etcdctl.cjs':
       return {
         // V8 loads the code cache faster with short names. A crash prints its line, so lines are short.
