@@ -189,7 +189,7 @@ for (const flags of ['', '--snapshot-count=4'])
       assert.deepEqual([await countKeys(d), await d.get('key0')], [11, 'value0']);
       await d.stop();
 
-      // SALVAGE.md, "Copy a healthy member's database".
+      // RESTORE.md, "Copy a healthy member's database".
       for (const host of [a, b]) {
         host.machine.move(DB, 'db.damaged');
         c.machine.copy(DB, DB, host.machine);
