@@ -94,7 +94,7 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   const parsed = withDataDirOperand(commandOf(path), typed);
   const { load } = commandOf(path);
   // Go etcd prints the group's help and succeeds, which hides a typo from a script.
-  if (load === undefined && !parsed.wantsHelp && parsed.operands.length > 0)
+  if (load === undefined && !parsed.wantsHelp && (parsed.operands[0] ?? 'help') !== 'help')
     return refuse(outputs, unknownSubcommand(path, parsed.operands[0]), seeHelp);
   if (parsed.wantsHelp || load === undefined) {
     outputs.out.write(helpText(path));

@@ -12,6 +12,7 @@ const COMMAND_SYNONYMS = [
   ['list', 'ls'],
   ['get', 'status', 'info', 'show'],
   ['disarm', 'clear'],
+  ['keep-alive', 'renew', 'refresh'],
   ['timetolive', 'ttl'],
 ];
 

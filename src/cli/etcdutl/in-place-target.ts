@@ -103,6 +103,15 @@ export class InPlaceTarget {
       this.database = await openForReading(this.call, host, paths.dbPath);
   }
 
+  /** The distributions keep the data one level below /var/lib/etcd. */
+  private nestedDataDir(): string | undefined {
+    const { disk } = this.host;
+    const { dataDir } = this.paths;
+    return listContents(disk, dataDir)
+      .map((name) => `${dataDir}/${name}`)
+      .find((path) => disk.stat(path)?.kind === 'directory' && disk.stat(`${path}/member`));
+  }
+
   private placeError(): string | undefined {
     const { disk } = this.host;
     const { dataDir, memberDir, dbPath, walDir } = this.paths;
@@ -111,6 +120,9 @@ export class InPlaceTarget {
     const isMemberDir = !disk.stat(memberDir) && disk.stat(`${dataDir}/snap`);
     if (isMemberDir || QUARANTINE.test(basename(dataDir)))
       return `${dataDir} is only a part of a data directory; set --data-dir to the data directory of the service`;
+    const nested = disk.stat(dataDir) && !disk.stat(memberDir) ? this.nestedDataDir() : undefined;
+    if (nested !== undefined)
+      return `${dataDir} has no data, but ${nested} does. If the service uses that directory, pass it as --data-dir. Otherwise create ${memberDir}, owned by the service's user`;
     if (disk.stat(walDir) === undefined && disk.stat(dbPath) && !this.isWalDirGiven)
       return `${walDir} is missing. If the member has --wal-dir, pass it. If its WAL is lost, pass --wal-dir ${walDir}`;
     const names = disk.stat(walDir) && !holdsWal(disk, walDir) ? listContents(disk, walDir) : [];

@@ -26,7 +26,26 @@ test('a mistyped subcommand or flag fails, and names the nearest one', async (t)
     assert.deepEqual([code, stdout], [1, ''], line);
     assert.match(stderr, message);
   }
-  assert.equal((await shell('etcdctl auth && etcdctl auth enabel --help', options)).code, 0);
+  assert.equal(
+    (await shell('etcdctl auth && etcdctl member help && etcdctl auth enabel --help', options))
+      .code,
+    0,
+  );
+});
+
+test('a recovery or a join refuses the parent of a data directory', async (t) => {
+  const { clientUrl } = await startServer(t);
+  const options = { cwd: temporaryFolder(t, 'mistakes'), env: { ETCDCTL_ENDPOINTS: clientUrl } };
+  await shell('etcdctl snapshot save s.db && mkdir -p d/default/member && touch d/a', options);
+  const url = 'http://127.0.0.1:1';
+  const recover = `etcdutl recover --in-place s.db --initial-advertise-peer-urls ${url} --data-dir d`;
+  for (const line of [recover, `etcdctl member join --peer-urls ${url} --data-dir d`]) {
+    const { stdout, stderr } = await shell(`${line} > /dev/null || ls d`, options);
+    assert.match(stderr, /d has no data, but \S*d\/default does/);
+    assert.equal(stdout, 'a\ndefault\n');
+  }
+  for (const line of [`${recover}/default`, `mkdir d/member && ${recover}`])
+    assert.equal((await shell(line, options)).code, 0, line);
 });
 
 test('a request without a quorum names the cause, and doctor', async (t) => {
