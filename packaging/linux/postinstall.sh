@@ -10,6 +10,13 @@ getent passwd etcd > /dev/null ||
 # A restore or a join before the first start takes the owner of its files from this directory.
 [ -e /var/lib/etcd ] || [ -L /var/lib/etcd ] || install -d -m 700 -o etcd -g etcd /var/lib/etcd
 
+# systemd refuses a symbolic link as a StateDirectory.
+if [ -L /var/lib/etcd ]; then
+  mkdir -p /usr/lib/systemd/system/etcd.service.d
+  printf '%s\n' '[Service]' StateDirectory= ReadWritePaths=/var/lib/etcd \
+    > /usr/lib/systemd/system/etcd.service.d/etcd-ts-link.conf
+fi
+
 # Older releases of etcd-server mask the unit when they are removed. An administrator's mask stays.
 if [ "$1" = configure ]; then deb-systemd-helper unmask etcd.service || true; fi
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi

@@ -1,7 +1,13 @@
 #!/bin/sh
 # Keeps the data, the logs, the certificates and keys in /etc/etcd, and the user that owns them.
 set -e
+if [ "$1" = remove ] || [ "$1" = abort-install ]; then
+  for file in $(LC_ALL=C dpkg-divert --list etcd-ts | cut -d ' ' -f 3); do
+    dpkg-divert --quiet --package etcd-ts --rename --remove "$file"
+  done
+fi
 case $1 in remove | purge | 0) ;; *) exit 0 ;; esac
+rm -f /usr/lib/systemd/system/etcd.service.d/etcd-ts-link.conf
 
 if [ "$1" != remove ]; then
   # A link that still has a target enables the unit of another installation.

@@ -13,6 +13,16 @@ for file in /usr/bin/etcd /usr/bin/etcdctl /usr/bin/etcdutl /usr/lib/systemd/sys
   echo "etcd-ts: replacing $file; a copy is in $state/replaced."
 done
 
+# With a conflict instead, `apt install etcd-client` would remove this package and stop the member.
+if [ "$1" = install ]; then
+  for name in etcdctl etcdutl; do
+    for file in bin/$name share/bash-completion/completions/$name \
+      share/zsh/vendor-completions/_$name share/fish/vendor_completions.d/$name.fish; do
+      dpkg-divert --quiet --package etcd-ts --rename --add /usr/$file
+    done
+  done
+fi
+
 # A purge of Debian's removed package deletes /var/lib/etcd and the user, and disables the unit.
 # dpkg has no hook to prevent that. A new installation of etcd-server restores its script.
 postrm=$(dpkg-query --control-path etcd-server postrm 2> /dev/null) || true

@@ -15,7 +15,7 @@ const RPM_ARCHITECTURES = { amd64: 'x86_64', arm64: 'aarch64' };
 const RELATIONS = {
   deb: {
     depends: ['libc6 (>= 2.28)', 'libstdc++6', 'passwd'],
-    conflicts: ['etcd-server', 'etcd-client'],
+    conflicts: ['etcd-server'],
     provides: ['etcd-server', 'etcd-client'],
   },
   rpm: {

@@ -83,7 +83,7 @@ function isNamedDefault(path: string): boolean {
 
 function emptyBeside(path: string, others: readonly string[]): DataDirectoryChoice {
   const problem = `data directory ${quote(path)} has no data, but there is data in ${listOf(others)}`;
-  const consent = `create the directory ${quote(join(path, 'member'))} to start empty`;
+  const consent = `create the directory ${quote(join(path, 'member'))} as the server's user to start empty`;
   return { error: `${problem}; ${CHOOSE}, or ${consent}` };
 }
 

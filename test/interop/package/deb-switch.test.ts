@@ -39,7 +39,7 @@ test("replacing Debian's packages", { skip }, async (t) => {
     assertHasKey(sh);
   });
 
-  await t.test('apt removes them, keeps the configuration and starts nothing', () => {
+  await t.test('apt removes the server, keeps the configuration and starts nothing', () => {
     assert.match(sh(INSTALL), /Removing etcd-server.*ETCD_DATA_DIR=\/var\/lib\/etcd\/default/s);
     assert.equal(sh('tail -1 /etc/default/etcd'), 'ETCD_NAME=kept');
     assert.equal(property(sh, 'ActiveState'), 'inactive');
@@ -66,6 +66,26 @@ test("replacing Debian's packages", { skip }, async (t) => {
       assert.match(sh('etcdctl member list'), /kept/);
     },
   );
+
+  await t.test('etcd-client comes and goes beside the member', () => {
+    const state = () => [property(sh, 'MainPID'), sh('etcdctl version')];
+    const before = state();
+    sh(`${APT} purge etcd-client; ${APT} install /root/etcd-client_*`);
+    assert.deepEqual(state(), before);
+  });
+
+  await t.test('a directory outside the sandbox gets advice', async () => {
+    sh('install -d -o etcd /srv/etcd /srv/etcd/member');
+    configure(sh, 'ETCD_DATA_DIR=/srv/etcd');
+    await assertStartRefused(sh, /EROFS.*ReadWritePaths/);
+  });
+
+  await t.test('/var/lib/etcd can be a symbolic link', () => {
+    configure(sh, DEBIAN_DIRECTORY);
+    sh(`mv /var/lib/etcd /srv/moved; ln -s /srv/moved /var/lib/etcd; dpkg -i /root/${DEB}`);
+    sh(START);
+    assertHasKey(sh);
+  });
 
   await t.test('an empty start needs the consent that the error names', () => {
     configure(sh, 'ETCD_DATA_DIR=/var/lib/etcd');
