@@ -24,6 +24,7 @@ import { storeDamageVerdict } from '../storage/verdict-file.js';
 import type { MemberOptions } from '../config/member-options.js';
 import { newMemberMetrics } from '../server/metrics/metrics.js';
 import { localHostOf } from '../peer/peer-url.js';
+import { DialingPeers } from '../peer/dialing-peers.js';
 import { RaftHttp } from '../peer/raft-http.js';
 import type { GrpcServer } from '../rpc/grpc/grpc-server.js';
 import { ExpiryMonitor, type MonitoredSide } from '../rpc/tls/expiry-monitor.js';
@@ -82,6 +83,7 @@ export class Member {
   private readonly peerTls: PeerTls | undefined;
   private readonly expiry: ExpiryMonitor;
   private readonly raftHttp: RaftHttp;
+  private readonly dialingPeers = new DialingPeers();
   private readonly listener: Listener;
   private booting: RepairingBoot | undefined;
   private isDamaged = false;
@@ -119,6 +121,7 @@ export class Member {
       ...ports.listener,
       host,
       log,
+      onEarlyPeer: (exchange) => this.dialingPeers.onRequest(exchange),
       handleRaft: (exchange) => this.raftHttp.handle(exchange),
       hasPeerWithoutTls: () => this.raftHttp.hasPeerWithoutTls(),
       requestBytesMax: options.requestBytesMax,
@@ -251,6 +254,7 @@ export class Member {
         member: options,
         metrics: this.metrics,
         askPeer: this.raftHttp.ask,
+        dialingUrls: this.dialingPeers.urls,
         announce: (text, isLive) => this.listener.announce(text, isLive),
         onFatal: (error) => this.crash(error),
         onLogLoaded: () => this.startedServer?.logLoaded(),

@@ -29,6 +29,8 @@ export interface BootstrapPorts {
   readonly startedAs?: MemberId;
   /** Sets the body of the peer port's 503 during boot. `isLive`: /livez succeeds meanwhile. */
   readonly announce?: (text: string, isLive?: boolean) => void;
+  /** The peer URLs of the members that have dialed this one so far. */
+  readonly dialingUrls?: ReadonlySet<string>;
   /** Replaces the client API for --join. */
   readonly membershipCalls?: MembershipCalls;
   /** For `etcdctl member join`, whose `askPeer` shows only whether a member runs. */

@@ -28,13 +28,16 @@ interface Search extends Pick<WalReplay, 'nodeId' | 'lastTerm' | 'lastIndex'> {
   readonly revision: number;
 }
 
-type Result = PeerReport | { readonly rival: Peer; readonly revision: number } | undefined;
+export type SearchResult =
+  | PeerReport
+  | { readonly rival: Peer; readonly revision: number }
+  | undefined;
 
 /** Calls `done` once, later: with the report of a quorum, with a member that goes first, or with neither. */
 export function searchQuorum(
   ports: BootstrapPorts,
   { clusterId, nodeId, lastTerm, lastIndex, others, isInPlace, revision }: Search,
-  done: (result: Result) => void,
+  done: (result: SearchResult) => void,
 ): Question {
   const { host, member, announce } = ports;
   const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * member.electionTimeoutMs };
@@ -52,7 +55,7 @@ export function searchQuorum(
     cancel();
     done(result);
   };
-  const ifFirst = (rival: Peer, text: string): Result => {
+  const ifFirst = (rival: Peer, text: string): SearchResult => {
     const [term, index, theirs, id] = text.slice(prefix.length).split('/').map(Number);
     const byId = id === undefined ? Number(nodeId - rival.id) : Number(nodeId) - id;
     const order = term - lastTerm || index - lastIndex || byId;
@@ -62,7 +65,7 @@ export function searchQuorum(
   const round = (): void => {
     let open = others.length;
     let isSettled = true;
-    let found: Result;
+    let found: SearchResult;
     const answered = (isStarting: boolean): void => {
       isSettled &&= !isStarting;
       if (--open > 0) return;

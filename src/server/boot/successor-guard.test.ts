@@ -25,14 +25,26 @@ const announcing = (position) => ({
 /** Member 5 has the address of member 1, and begins at index 100. */
 function start(
   peers,
-  { old = [1, 2, 3], lastTerm = 1, isInPlace = true, isRestored = false, ...options } = {},
+  {
+    old = [1, 2, 3],
+    lastTerm = 1,
+    isInPlace = true,
+    isRestored = false,
+    source = '',
+    ...options
+  } = {},
 ) {
-  const world = new ScriptedPeers(peers, options);
+  const world = new ScriptedPeers(peers, { initialCluster: new Map(), ...options });
   const values = {
     members: memberJson({ ...membersOf('1')[0], id: 5n }),
     members_removed: JSON.stringify({ clusterPeerURLs: old.map(urlOf) }),
+    'cluster/restoredFromPeerURLs': source ? utf8(source) : undefined,
   };
-  const backend = { scan: (bucket, _from, _to, visit) => visit('1', utf8(values[bucket])) };
+  const backend = {
+    scan: (bucket, _from, _to, visit) => visit('1', utf8(values[bucket])),
+    get: (bucket, key) => values[`${bucket}/${key}`],
+  };
+  world.ports.dialingUrls = new Set();
   const replay = { nodeId: 5n, lastTerm, lastIndex: 100 };
   world.disk.makeDirectory(PATHS.memberDir);
   return {
@@ -45,8 +57,8 @@ function start(
   };
 }
 
-test('a later start, a clone, a single member and --restore-check=false ask nobody', () => {
-  for (const settings of [{ lastTerm: 2 }, { old: [2, 3] }, { old: [1] }, { checksRestore: false }])
+test('a later start, a clone and --restore-check=false ask nobody', () => {
+  for (const settings of [{ lastTerm: 2 }, { old: [2, 3] }, { checksRestore: false }])
     assert.equal(start({ 2: QUORUM }, settings).pending, undefined);
 });
 
@@ -72,8 +84,49 @@ test('a restored member without predecessors asks an --initial-cluster that list
     return start({ 2: QUORUM }, { old: [], isRestored, initialCluster });
   };
   assert.match(among([1, 2], true).world.result(), /has a quorum.*data directory\. To continue/);
-  for (const { pending } of [among([1, 2], false), among([2, 3], true), among([1], true)])
-    assert.equal(pending, undefined);
+  assert.equal(among([1, 2], false).pending, undefined);
+  for (const { world } of [among([2, 3], true), among([1], true)])
+    assert.deepEqual([world.result(), world.asked], [undefined, []]);
+});
+
+test('it asks the members of its snapshot, unless it runs at none of their addresses', () => {
+  const source = 'http://10.0.0.1:2380,http://10.0.0.2:2380,http://10.0.0.3:2380';
+  const restored = { old: [], isRestored: true, isInPlace: false, source };
+  const at = (id) => start({ 2: QUORUM }, { ...restored, advertisePeerUrls: [urlOf(id)] }).world;
+  for (const id of [1, 3]) assert.match(at(id).result(), /has a quorum/);
+  assert.equal(at(4).result(), undefined);
+});
+
+test('it waits half a second for members that dial it, and asks them', () => {
+  for (const old of [[], [1]]) {
+    const alone = start({ 2: QUORUM }, { old, isRestored: true }).world;
+    const startMs = alone.nowMs;
+    assert.deepEqual([alone.result(), alone.asked, alone.nowMs - startMs], [undefined, [], 500]);
+
+    const { world } = start({ 2: QUORUM }, { old, isRestored: true });
+    world.time.advance(499);
+    world.ports.dialingUrls.add(urlOf(2));
+    assert.match(world.result(), /has a quorum/);
+  }
+});
+
+test('a stop ends the wait and the search', () => {
+  for (const delayMs of [100, 700]) {
+    const { world, pending } = start({});
+    world.assertCancels(pending, delayMs);
+  }
+});
+
+test('only a single other member may have a wrong peer URL too', () => {
+  const moved = { advertisePeerUrls: [urlOf(4)], isInPlace: false };
+  const single = { ...QUORUM, ...goPeer('2') };
+  const advises = (peer, options) =>
+    start({ 2: peer }, options).world.result().includes('correct its peer URL');
+  assert.deepEqual(
+    [single, announcing('1/101/0/6'), QUORUM].map((peer) => advises(peer, moved)),
+    [true, true, false],
+  );
+  assert.equal(advises(single), false);
 });
 
 test('only a URL that may come from the directory must match the flags', () => {

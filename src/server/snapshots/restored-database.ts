@@ -15,6 +15,8 @@ import { encodeRevision } from '../../storage/revision-key.js';
 import { encodeConfState } from '../../storage/schema.js';
 import type { Opened } from '../state/open-database.js';
 import { type Predecessor, storePredecessors } from '../../cluster/predecessors.js';
+import { storedMembers } from '../../cluster/membership.js';
+import { storeRestoreSource } from '../../cluster/restore-source.js';
 
 export interface DatabaseRenewal {
   readonly members: readonly MemberRecord[];
@@ -32,6 +34,8 @@ export function renewDatabase(
   log: Logger,
 ): string | undefined {
   const { members, position, bumpRevision } = renewal;
+  if (members.length === 1 && renewal.predecessors.length === 0)
+    storeRestoreSource(backend, storedMembers(backend));
   log.info('Trimming membership information from the backend...');
   for (const bucket of ['members', 'members_removed'] as const) clearBucket(backend, bucket);
   storePredecessors(backend, renewal.predecessors);

@@ -64,6 +64,50 @@ story('a member that was restored alone does not serve beside its cluster', asyn
   await assertServe(stage, [a], 'old');
 });
 
+/** As on kubeadm's first node, neither its flags nor its early snapshot list another member. */
+async function restoreFirstNode(stage, release) {
+  const [a, b, c] = stage.hosts('abc');
+  await stage.bootstrap([a]);
+  await a.run('etcdctl snapshot save alone.db');
+  for (const host of [b, c]) await stage.join(host, a);
+  for (const host of [b, c]) {
+    await host.stop();
+    host.how = { release };
+    await stage.start([host]);
+  }
+  await a.run('etcdctl put key last');
+  await a.stop();
+  a.moveAside();
+  await a.run('etcdutl snapshot restore alone.db --data-dir=data');
+  a.start();
+  const { error } = await a.refuses(/would start a second cluster/);
+  assert.doesNotMatch(error, /correct its peer URL/);
+  const [flag] = /--peer-urls \S+\d/.exec(error);
+  await a.run(`etcdctl member join --endpoints=${b.clientUrl} --data-dir=data ${flag}`);
+  a.start();
+  await assertServe(stage, [a, b, c], 'last');
+}
+
+story('a restored member does not serve beside a quorum that dials it', (stage) =>
+  restoreFirstNode(stage, 'current'),
+);
+
+test('a restored member notices the dials of Go etcd', { skip: !findOracles() }, async () => {
+  await play(await realSite(['current', 'go']), (stage) => restoreFirstNode(stage, 'go'));
+});
+
+story('a second lone restore finds the first one through the snapshot', async (stage) => {
+  const [a, b] = await stoppedCluster(stage, stage.hosts('abc'));
+  for (const host of [a, b]) {
+    host.moveAside();
+    host.flags = initialCluster([host]);
+    await host.run('etcdutl snapshot restore old.db --data-dir=data');
+  }
+  await stage.start([b]);
+  a.start();
+  await a.refuses(/would start a second cluster/);
+});
+
 story('the only member that was restored is advised to join the quorum', async (stage) => {
   const hosts = await stoppedCluster(stage, stage.hosts('abc'));
   const [a, b, c] = hosts;
@@ -181,12 +225,12 @@ story('a clone stops nobody, also when it is recovered again in place', async (s
   await clone.stop();
 
   // Not even if it listens where they dial.
-  await a.stop();
+  await stage.stop([a, b, c]);
   a.moveAside();
   await a.run(recoverLine(clone, 'early.db'));
-  // With their --initial-cluster, it would refuse to start.
-  a.flags = '';
+  // Beside their quorum, it would refuse to start.
   await stage.start([a]);
+  await stage.start([b, c]);
   await b.logged(/cluster ID mismatch/);
   await b.run('etcdctl put key still-serving');
 });
