@@ -57,8 +57,8 @@ export interface ListenerOptions extends ListenOptions {
   readonly http?: HttpOptions;
   /** What other members say about raft on the peer port; false: the request is about something else. */
   readonly handleRaft: (exchange: HttpExchange) => boolean;
-  /** Observes the requests on the peer port until `serve`. */
-  readonly onEarlyPeer?: (exchange: HttpExchange) => void;
+  /** Observes the requests on the peer port, also before `serve`. */
+  readonly onPeerRequest?: (exchange: HttpExchange) => void;
   /** See http/plaintext-leases.ts. */
   readonly hasPeerWithoutTls?: () => boolean;
   readonly requestBytesMax: number;
@@ -385,11 +385,13 @@ export class Listener {
   }
 
   private answerPeer(exchange: HttpExchange): void {
-    if (this.lacksTls(exchange)) exchange.abort();
-    else if (this.routes === undefined) {
-      this.options.onEarlyPeer?.(exchange);
-      plainError(exchange, 503, this.startingText);
-    } else if (!this.isServing()) exchange.abort();
+    if (this.lacksTls(exchange)) {
+      exchange.abort();
+      return;
+    }
+    this.options.onPeerRequest?.(exchange);
+    if (this.routes === undefined) plainError(exchange, 503, this.startingText);
+    else if (!this.isServing()) exchange.abort();
     else if (!this.options.handleRaft(exchange)) this.routes.peer.answer(exchange);
   }
 

@@ -17,6 +17,7 @@ import type { Host } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';
 import type { Booted } from '../server/boot/boot.js';
 import { damageAdvice } from '../server/repair/advice.js';
+import { watchLoneRestore } from '../server/boot/lone-restore-watch.js';
 import { RepairingBoot } from '../server/repair/repairing-boot.js';
 import { DataDamage, unreadablePart } from '../storage/data-damage.js';
 import { dataDirPaths } from '../storage/datadir.js';
@@ -84,6 +85,7 @@ export class Member {
   private readonly expiry: ExpiryMonitor;
   private readonly raftHttp: RaftHttp;
   private readonly dialingPeers = new DialingPeers();
+  private restoreWatch: { cancel(): void } | undefined;
   private readonly listener: Listener;
   private booting: RepairingBoot | undefined;
   private isDamaged = false;
@@ -121,7 +123,7 @@ export class Member {
       ...ports.listener,
       host,
       log,
-      onEarlyPeer: (exchange) => this.dialingPeers.onRequest(exchange),
+      onPeerRequest: (exchange) => this.dialingPeers.onRequest(exchange),
       handleRaft: (exchange) => this.raftHttp.handle(exchange),
       hasPeerWithoutTls: () => this.raftHttp.hasPeerWithoutTls(),
       requestBytesMax: options.requestBytesMax,
@@ -203,6 +205,7 @@ export class Member {
   private stopOnce(done: () => void): void {
     this.stopping = true;
     this.booting?.cancel();
+    this.restoreWatch?.cancel();
     const end = (): void => {
       this.raftHttp.close();
       this.expiry.close();
@@ -301,6 +304,7 @@ export class Member {
     this.backup =
       target && new Backup(server, target, backupMetrics(this.metrics.registry), this.raftHttp.ask);
     sampleState(this.metrics.registry, server);
+    this.watchRestore(server, booted);
     // A member that has just been founded or forced has nothing to compare.
     const isChecked = options.featureGates.InitialCorruptCheck && booted.hasRunBefore;
     if (!isChecked || removesAllPeers(booted.removals, server.state.membership)) this.join(server);
@@ -311,6 +315,25 @@ export class Member {
         else server.stop(() => this.fail(complaint));
       });
     }
+  }
+
+  private watchRestore(server: Server, { loneRestore, paths, clusterId }: Booted): void {
+    if (loneRestore === undefined) return;
+    const { host, log, options } = this.ports;
+    this.restoreWatch = watchLoneRestore(
+      {
+        host,
+        log,
+        member: options,
+        askPeer: this.raftHttp.ask,
+        dialingUrls: this.dialingPeers.urls,
+        paths,
+        clusterId,
+        memberCount: () => server.state.membership.members().length,
+        onFatal: (error) => this.crash(error),
+      },
+      loneRestore,
+    );
   }
 
   private join(server: Server): void {
@@ -356,6 +379,7 @@ export class Member {
 
   private cut(): void {
     this.backup?.close();
+    this.restoreWatch?.cancel();
     this.raftHttp.close();
     this.expiry.close();
     this.listener.cut();

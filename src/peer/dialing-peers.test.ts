@@ -1,3 +1,5 @@
+// Which URLs are kept from the requests on the peer port.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DialingPeers } from './dialing-peers.js';

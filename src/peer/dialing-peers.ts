@@ -1,4 +1,4 @@
-// The members that dial this one during its boot. Their cluster lists a member at this address.
+// The members that have dialed this one, of any cluster. They expect a member at this address.
 
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { advertisedUrlsOf } from './peer-process.js';

@@ -60,7 +60,7 @@ import { repairMembership } from '../v2-store/membership-repair.js';
 import { V2Store } from '../v2-store/v2-store.js';
 import type { SwapRecord } from '../examination/swap-record.js';
 import { continuingJoin, joinAddressError } from './prepared-join.js';
-import { guardFirstStart } from './successor-guard.js';
+import { guardFirstStart, type LoneRestore } from './successor-guard.js';
 
 /** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */
 const FEW_LEARNERS_MAX = 3;
@@ -93,6 +93,8 @@ export interface Booted {
   readonly expectedMembers: readonly MemberRecord[];
   /** `etcdctl member join` has added it, so it completes that as with --join. */
   readonly isJoining?: boolean;
+  /** Set at the first start of a member that was restored alone. */
+  readonly loneRestore?: LoneRestore | undefined;
   readonly removals?: CommittedRemovals | undefined;
   readonly tokens: Tokens;
   readonly metrics: MemberMetrics;
@@ -127,6 +129,7 @@ class Boot {
   private examination: Examination | undefined;
   private created: Opened | undefined;
   private v2Store: V2Store | undefined;
+  private loneRestore: LoneRestore | undefined;
   private swap: SwapRecord | undefined;
   private readonly tokens: Tokens | string;
 
@@ -348,7 +351,8 @@ class Boot {
     this.opening = guardFirstStart(
       this.options,
       { paths: this.paths, backend, replay, isInPlace, isRestored: isJustRestored(opened) },
-      (refusal) => {
+      (refusal, loneRestore) => {
+        this.loneRestore = loneRestore;
         if (refusal === undefined) this.guarded(next);
         else this.refuse(refusal, { kind: 'stopped' });
       },
@@ -419,6 +423,7 @@ class Boot {
         clusterId: replay.clusterId,
         ...{ snapshotIndex: snapshot.index, hasRunBefore: true },
         expectedMembers: founding?.members ?? [],
+        loneRestore: this.loneRestore,
         removals: committedRemovals(entries, {
           applied: backend.consistentIndex(),
           committed: hardState.commit,

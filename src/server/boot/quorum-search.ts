@@ -15,6 +15,8 @@ import type { BootstrapPorts } from './join.js';
 
 /** Enough for the others to replace this member as their leader. */
 export const ELECTIONS_AWAITED = 3;
+/** The only linearizable read on the peer port of Go etcd. */
+export const LINEARIZABLE_PATH = '/downgrade/enabled';
 const RETRY_MS = 100;
 
 type Peer = Pick<MemberRecord, 'id' | 'name' | 'peerUrls'>;
@@ -94,8 +96,7 @@ export function searchQuorum(
     questions = others.map((peer) =>
       askMember(
         asking,
-        // The only linearizable read on the peer port of Go etcd.
-        { urls: peer.peerUrls, path: '/downgrade/enabled' },
+        { urls: peer.peerUrls, path: LINEARIZABLE_PATH },
         (response) => ([200, 503].includes(response.status) ? response : undefined),
         (response) => onResponse(peer, response),
       ),

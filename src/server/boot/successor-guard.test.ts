@@ -52,7 +52,10 @@ function start(
     pending: guardFirstStart(
       world.ports,
       { paths: PATHS, replay, backend, isInPlace, isRestored },
-      world.done,
+      (refusal, loneRestore) => {
+        world.loneRestore = loneRestore;
+        world.done(refusal);
+      },
     ),
   };
 }
@@ -117,16 +120,16 @@ test('a stop ends the wait and the search', () => {
   }
 });
 
-test('only a single other member may have a wrong peer URL too', () => {
-  const moved = { advertisePeerUrls: [urlOf(4)], isInPlace: false };
-  const single = { ...QUORUM, ...goPeer('2') };
-  const advises = (peer, options) =>
-    start({ 2: peer }, options).world.result().includes('correct its peer URL');
-  assert.deepEqual(
-    [single, announcing('1/101/0/6'), QUORUM].map((peer) => advises(peer, moved)),
-    [true, true, false],
-  );
-  assert.equal(advises(single), false);
+test('only a member without predecessors continues to ask while it serves', () => {
+  const source = [1, 2].map(urlOf).join();
+  const lone = { storedUrls: [urlOf(1)], configuredUrls: undefined, listedUrls: [urlOf(2)] };
+  for (const [old, expected] of [
+    [[], lone],
+    [[1, 2], undefined],
+  ]) {
+    const { world } = start({}, { old, source, isRestored: true });
+    assert.deepEqual([world.result(), world.loneRestore], [undefined, expected]);
+  }
 });
 
 test('only a URL that may come from the directory must match the flags', () => {

@@ -8,7 +8,6 @@
 import { utf8 } from '../../base/bytes.js';
 import { crc32c } from '../../base/crc32c.js';
 import { PEER_REDIAL_MS } from '../../base/limits.js';
-import { hex } from '../../base/units.js';
 import { storedMembers } from '../../cluster/membership.js';
 import {
   clusterUrlsOf,
@@ -22,15 +21,22 @@ import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Question } from '../consensus/ask-member.js';
-import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 import type { BootstrapPorts } from './join.js';
 import { type SearchResult, searchQuorum } from './quorum-search.js';
+import { refusalText } from './second-cluster-messages.js';
 import { isAtStoredAddress, peerUrlMismatch } from '../../cluster/own-peer-urls.js';
 
 /** Go etcd redials as often. */
 const DIALS_AWAITED_MS = 5 * PEER_REDIAL_MS;
-const CORRECT_URL =
-  'If the member that continues was restored like this one, first correct its peer URL as "etcdctl doctor" advises';
+
+/** What lone-restore-watch.ts continues with. */
+export interface LoneRestore {
+  readonly storedUrls: readonly string[];
+  /** This member's peer URLs, if they are not the stored ones. */
+  readonly configuredUrls: readonly string[] | undefined;
+  /** Of the other members. */
+  readonly listedUrls: readonly string[];
+}
 
 export interface RecoveredMember {
   readonly paths: DataDirPaths;
@@ -46,7 +52,7 @@ export interface RecoveredMember {
 export function guardFirstStart(
   ports: BootstrapPorts,
   { paths, replay, backend, isInPlace, isRestored }: RecoveredMember,
-  done: (refusal: string | undefined) => void,
+  done: (refusal: string | undefined, loneRestore?: LoneRestore) => void,
 ): Question | undefined {
   const { host, member, dialingUrls = [] } = ports;
   // Its first election writes an entry of a later term.
@@ -74,12 +80,15 @@ export function guardFirstStart(
     ? replay.nodeId
     : BigInt(crc32c(0, utf8(member.advertisePeerUrls.join())));
   const search = { ...replay, nodeId, clusterId: undefined, isInPlace: true, revision: 0 };
-  const onResult = (found: SearchResult): void =>
-    done(found && storeVerdict(host.disk, paths, refusalText(found, configured)).message);
+  const restore = { storedUrls: ownUrls, configuredUrls: configured, listedUrls: listed };
+  const onResult = (found: SearchResult): void => {
+    if (found === undefined) done(undefined, isSuccessor ? undefined : restore);
+    else done(storeVerdict(host.disk, paths, refusalText(found, configured)).message);
+  };
   let pending: Question = host.timers.after(DIALS_AWAITED_MS, () => {
     const urls = new Set([...listed, ...dialingUrls]);
     const others = [...urls].map((url) => ({ id: 0n, name: url, peerUrls: [url] }));
-    if (others.length === 0) done(undefined);
+    if (others.length === 0) onResult(undefined);
     else pending = searchQuorum(ports, { ...search, others }, onResult);
   });
   return { cancel: () => pending.cancel() };
@@ -89,21 +98,4 @@ export function guardFirstStart(
 function othersIn(urls: readonly string[], ownUrls: readonly string[]): string[] {
   const others = urls.filter((url) => !hasAddress(ownUrls, url));
   return others.length < urls.length ? others : [];
-}
-
-/** `configured`: this member's peer URLs, if its directory has others. */
-function refusalText(
-  found: NonNullable<SearchResult>,
-  configured: readonly string[] | undefined,
-): string {
-  const flag = configured === undefined ? '' : ` with --peer-urls ${configured.join()}`;
-  const text = `this recovered member would start a second cluster: ${causeText(found)}. To keep that cluster, ${JOIN_ADVICE}${flag}. To continue with the recovered data, stop its members first, and keep them stopped until you have joined them. If it is unrelated or this member is a clone, do neither, and pass --restore-check=false once`;
-  const isOtherAlone = 'rival' in found || found.members.length === 1;
-  return configured !== undefined && isOtherAlone ? `${text}. ${CORRECT_URL}` : text;
-}
-
-function causeText(found: NonNullable<SearchResult>): string {
-  if ('rival' in found) return `the member at ${found.rival.name} was recovered too`;
-  const names = found.members.map(({ id, name }) => name || hex(id)).join(', ');
-  return `cluster ${hex(found.clusterId)} (${names}) has a quorum at an old member's address`;
 }

@@ -63,7 +63,7 @@ const STARTS: readonly Row<Start>[] = [
     /recovered with another peer URL/,
     ({ host }) => [start(host, { once: { 'restore-check=false': true } })],
   ],
-  [/would start a second cluster.*delete (\S+)/, keepRecovery],
+  [/(?:would start|serves as) a second cluster.*delete (\S+)/, keepRecovery],
   [/would split the cluster|removed from the cluster during its repair/, joinAgain],
   [/--auto-repair cannot proceed.*(member join|move this directory aside)/, afterRefusedRepair],
   [/start this one with --auto-repair/, afterDamage],

@@ -81,7 +81,6 @@ async function restoreFirstNode(stage, release) {
   await a.run('etcdutl snapshot restore alone.db --data-dir=data');
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);
-  assert.doesNotMatch(error, /correct its peer URL/);
   const [flag] = /--peer-urls \S+\d/.exec(error);
   await a.run(`etcdctl member join --endpoints=${b.clientUrl} --data-dir=data ${flag}`);
   a.start();
@@ -103,9 +102,61 @@ story('a second lone restore finds the first one through the snapshot', async (s
     host.flags = initialCluster([host]);
     await host.run('etcdutl snapshot restore old.db --data-dir=data');
   }
-  await stage.start([b]);
+  await stage.start([b], '--restore-check=false');
   a.start();
   await a.refuses(/would start a second cluster/);
+});
+
+story('a second lone restore that knows no address is dialed by the first', async (stage) => {
+  const [a, b] = stage.hosts('ab');
+  await stoppedCluster(stage, [a]);
+  a.machine.copy('old.db', 'old.db', b.machine);
+  a.moveAside();
+  for (const host of [a, b]) await host.run('etcdutl snapshot restore old.db --data-dir=data');
+  await stage.start([b], initialCluster([a, b]));
+  await stage.site.sleep(20_000);
+  a.start();
+  await a.refuses(/would start a second cluster/);
+  await assertServe(stage, [b], 'old');
+});
+
+/** Returns the hosts, and the error with which the first one has stopped. */
+async function startOldMembersLater(stage) {
+  const hosts = await stoppedCluster(stage, stage.hosts('abc'));
+  const [a, b, c] = hosts;
+  a.moveAside();
+  await a.run('etcdutl snapshot restore old.db --data-dir=data');
+  await stage.start([a]);
+  b.start();
+  await stage.site.sleep(10_000);
+  await a.run('etcdctl put key restored');
+  await stage.start([c]);
+  await stage.until(() => a.process.exitCode === 1, a);
+  assert.match(a.log, /serves as a second cluster/);
+  a.start();
+  const { error } = await a.refuses(/stopped itself/);
+  return { hosts, error };
+}
+
+story('a lone restore stops for a later quorum, and can join it', async (stage) => {
+  const { hosts, error } = await startOldMembersLater(stage);
+  const [a, b] = hosts;
+  const [flag] = /--peer-urls \S+\d/.exec(error);
+  await a.run(`etcdctl member join --endpoints=${b.clientUrl} --data-dir=data ${flag}`);
+  a.start();
+  await assertServe(stage, hosts, 'last');
+});
+
+story('a lone restore that has stopped can continue with its writes', async (stage) => {
+  const { hosts, error } = await startOldMembersLater(stage);
+  const [a, ...old] = hosts;
+  await stage.stop(old);
+  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  await stage.start([a]);
+  const { output } = await a.attempt('etcdctl doctor');
+  await a.run(/etcdctl member update \w+ --peer-urls[ =]\S+\d/.exec(output)[0]);
+  for (const host of old) await rejoin(host, a);
+  await assertServe(stage, hosts, 'restored');
 });
 
 story('the only member that was restored is advised to join the quorum', async (stage) => {

@@ -1,0 +1,83 @@
+// What a member that was restored alone asks while it serves, and which responses stop it.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { memberList, PATHS, ScriptedPeers, urlOf } from '../../../test/doubles/scripted-peers.js';
+import { watchLoneRestore } from './lone-restore-watch.js';
+
+const READ = '/downgrade/enabled';
+const OWN_CLUSTER = 0xc2n;
+const quorumOf = (...list) => ({ '/members': memberList(...list), [READ]: { body: 'false' } });
+
+function watch(peers, restore = {}) {
+  const world = new ScriptedPeers(peers);
+  world.disk.makeDirectory(PATHS.memberDir);
+  const ports = {
+    ...world.ports,
+    clusterId: OWN_CLUSTER,
+    dialingUrls: new Set(),
+    memberCount: () => 1,
+    onFatal: (error) => world.done(error.message),
+  };
+  const urls = { storedUrls: [urlOf(1)], listedUrls: [urlOf(2)], ...restore };
+  return { world, ports, pending: watchLoneRestore(ports, urls) };
+}
+
+test('a later quorum that lists its address stops it once, with a verdict', () => {
+  for (const ids of [[2], [3], [2, 3]]) {
+    const { world, ports } = watch({});
+    world.time.advance(10_000);
+    ports.dialingUrls.add(urlOf(3));
+    for (const id of ids) world.peers[id] = quorumOf(`1 ${id}`);
+    assert.match(world.result(), /serves as a second cluster: cluster c1 \(n1, n\d\) has a quorum/);
+    assert.match(world.read('/data/member/start-refused'), /serves as a second cluster/);
+  }
+});
+
+test('nothing less stops it, and it keeps asking', () => {
+  for (const [name, peer] of Object.entries({
+    'no quorum': { ...quorumOf('1 2'), [READ]: { status: 500 } },
+    hung: { ...quorumOf('1 2'), [READ]: { delayMs: 60_000 } },
+    'stopped meanwhile': { [READ]: {} },
+    'restarted meanwhile': { [READ]: {}, '/members': { status: 503 } },
+    unrelated: quorumOf('2 3'),
+    'its own cluster': quorumOf('1 2', OWN_CLUSTER),
+    'a single member': quorumOf('1'),
+  })) {
+    const { world } = watch({ 2: peer });
+    world.time.advance(10_000);
+    assert.deepEqual(world.results, [], name);
+    world.peers[2] = quorumOf('1 2');
+    assert.match(world.result(), /second cluster/, name);
+  }
+});
+
+test('it names its configured address five times a second, also beside a hung peer', () => {
+  const named = [];
+  const peers = {
+    2: { [READ]: ({ headers }) => void named.push(headers.join()) },
+    3: { [READ]: { delayMs: 60_000 } },
+  };
+  const { world } = watch(peers, { configuredUrls: [urlOf(4)], listedUrls: [2, 3].map(urlOf) });
+  world.time.advance(1999);
+  assert.deepEqual(named, Array(10).fill(`X-Peerurls,${urlOf(4)}`));
+  assert.equal(world.asked.length, 11);
+});
+
+test('it ends with a second member, after an hour, and at a stop', () => {
+  const grown = watch({});
+  grown.world.time.advance(100);
+  grown.ports.memberCount = () => 2;
+  grown.world.time.advance(100);
+  grown.world.assertIdle();
+
+  const { world } = watch({});
+  world.time.advance(3_600_000);
+  world.assertIdle();
+  assert.equal(world.asked.length, 18_000);
+
+  for (const path of [READ, '/members']) {
+    const stopped = watch({ 2: { ...quorumOf('1 2'), [path]: { delayMs: 1000 } } });
+    stopped.world.assertCancels(stopped.pending, 100);
+  }
+});
