@@ -113,6 +113,16 @@ test('it waits half a second for members that dial it, and asks them', () => {
   }
 });
 
+test('a lone restore does not take another with the same member ID for itself', () => {
+  const restored = { old: [], isRestored: true, source: [1, 2].map(urlOf).join() };
+  assert.match(start({ 2: announcing('1/100/0/5') }, restored).world.result(), /recovered too/);
+});
+
+test('a change to TLS is no move', () => {
+  const { world } = start({}, { advertisePeerUrls: ['https://10.0.0.1:2380'] });
+  assert.equal(world.result(), undefined);
+});
+
 test('a stop ends the wait and the search', () => {
   for (const delayMs of [100, 700]) {
     const { world, pending } = start({});
@@ -125,6 +135,7 @@ test('only a member without predecessors continues to ask while it serves', () =
   const lone = { storedUrls: [urlOf(1)], configuredUrls: undefined, listedUrls: [urlOf(2)] };
   for (const [old, expected] of [
     [[], lone],
+    [[1], undefined],
     [[1, 2], undefined],
   ]) {
     const { world } = start({}, { old, source, isRestored: true });
