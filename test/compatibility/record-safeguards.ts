@@ -43,8 +43,18 @@ async function recordRestore(recording) {
   );
   members[0].run('put written later');
   const keys = keysOf(members[1]);
+  recordLoneRestore(recording, members[0]);
   await Promise.all(members.map((member) => member.kill9()));
   return keys;
+}
+
+/** A single member that has not started yet, from a snapshot of three. */
+function recordLoneRestore(recording, source) {
+  const [{ dataDir }] = socketMembers(recording.path('alone'));
+  const snapshot = recording.path('three.db');
+  source.run(`snapshot save ${snapshot}`);
+  recording.etcdutl('snapshot', 'restore', snapshot, `--data-dir=${dataDir}`);
+  rmSync(snapshot);
 }
 
 /** The digest in member/origin also covers leases, users and roles. */

@@ -17,6 +17,7 @@ import { RETENTION_FLAG, restoreArgs } from './safeguards-fixture.js';
 
 const TIMEOUT_MS = 120_000;
 const EARLIER_RELEASES = ['0.1.0', '0.2.0', '0.3.0', '0.4.0'];
+const WITHOUT_LONE_RESTORE = ['0.5.0', '0.6.0', '0.7.0'];
 
 function etcdutl(cwd, ...args) {
   return outputOf(join(ROOT, 'bin', 'etcdutl'), args, { cwd });
@@ -68,6 +69,16 @@ for (const release of readdirSync(RELEASES).filter((name) => !EARLIER_RELEASES.i
     etcdutl(folder, ...restoreArgs('same.db', third));
     assert.equal(keysOf(await startServer(t, third)), recorded.restored);
   });
+
+  if (!WITHOUT_LONE_RESTORE.includes(release))
+    test(`a member restored alone by ${release} asks the members of its snapshot`, async (t) => {
+      const [first, second] = socketMembers(join(unpacked(t), 'alone'));
+      await startServer(t, { ...second, initialCluster: undefined });
+      const member = newMember(t, { ...first, initialCluster: undefined });
+      await member.choosePorts();
+      member.spawn();
+      await member.untilLogged(/would start a second cluster/, TIMEOUT_MS);
+    });
 
   test(`a member forced by ${release} ignores the flag until member/forced is deleted`, async (t) => {
     const [options] = socketMembers(join(unpacked(t), 'forced'));
