@@ -348,9 +348,11 @@ class Boot {
   private unlessSecondCluster(opened: Opened, replay: WalReplay, next: () => void): void {
     const { backend } = opened;
     const isInPlace = this.swap?.recovery !== undefined;
+    const isRestored = isJustRestored(opened);
+    const keyRevision = opened.records.index.newestMain;
     this.opening = guardFirstStart(
       this.options,
-      { paths: this.paths, backend, replay, isInPlace, isRestored: isJustRestored(opened) },
+      { paths: this.paths, backend, replay, isInPlace, isRestored, keyRevision },
       (refusal, loneRestore) => {
         this.loneRestore = loneRestore;
         if (refusal === undefined) this.guarded(next);

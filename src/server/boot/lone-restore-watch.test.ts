@@ -19,7 +19,7 @@ function watch(peers, restore = {}) {
     memberCount: () => 1,
     onFatal: (error) => world.done(error.message),
   };
-  const urls = { storedUrls: [urlOf(1)], listedUrls: [urlOf(2)], ...restore };
+  const urls = { storedUrls: [urlOf(1)], listedUrls: [urlOf(2)], keyRevision: 7, ...restore };
   return { world, ports, pending: watchLoneRestore(ports, urls) };
 }
 
@@ -32,6 +32,23 @@ test('a later quorum that lists its address stops it once, with a verdict', () =
     assert.match(world.result(), /serves as a second cluster: cluster c1 \(n1, n\d\) has a quorum/);
     assert.match(world.read('/data/member/start-refused'), /serves as a second cluster/);
   }
+});
+
+test('a quorum that lacks the restored data is only reported, once', () => {
+  const withHash = (response) =>
+    watch({ 2: { ...quorumOf('1 2'), '/members/hashkv': response } }).world;
+  const world = withHash(({ body }) => {
+    assert.equal(Buffer.from(body).toString(), '{"revision":7}');
+    return { status: 400, body: 'mvcc: required revision is a future revision' };
+  });
+  world.time.advance(100);
+  world.assertIdle();
+  assert.deepEqual(world.results, []);
+  assert.match(world.lines.at(-1), /cluster c1 .* lacks its data/);
+
+  const compacted = { status: 400, body: 'mvcc: required revision has been compacted' };
+  for (const response of [{ body: '{}' }, compacted, { delayMs: 60_000 }])
+    assert.match(withHash(response).result(), /serves as a second cluster/);
 });
 
 test('nothing less stops it, and it keeps asking', () => {
@@ -76,7 +93,7 @@ test('it ends with a second member, after an hour, and at a stop', () => {
   world.assertIdle();
   assert.equal(world.asked.length, 18_000);
 
-  for (const path of [READ, '/members']) {
+  for (const path of [READ, '/members', '/members/hashkv']) {
     const stopped = watch({ 2: { ...quorumOf('1 2'), [path]: { delayMs: 1000 } } });
     stopped.world.assertCancels(stopped.pending, 100);
   }

@@ -3,6 +3,7 @@
 //
 // Its requests name this member, so another lone restore finds it and does not start. If the old members
 // form a quorum, both clusters acknowledge writes, and this member stops, as the only voter does in origin/.
+// It does not stop for a cluster that lacks the restored data, which would leave the clients with none.
 
 import { PEER_REDIAL_MS } from '../../base/limits.js';
 import type { ClusterId } from '../../base/units.js';
@@ -11,10 +12,11 @@ import type { TimerHandle } from '../../host/host.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
 import { askMember, type Question } from '../consensus/ask-member.js';
+import { askHash } from '../maintenance/peer-hashes.js';
 import { askReport, type PeerReport } from '../origin/peer-report.js';
 import type { BootstrapPorts } from './join.js';
 import { ELECTIONS_AWAITED, LINEARIZABLE_PATH } from './quorum-search.js';
-import { splitText } from './second-cluster-messages.js';
+import { emptyClusterText, splitText } from './second-cluster-messages.js';
 import type { LoneRestore } from './successor-guard.js';
 
 /** Twice within the wait of a member that starts. */
@@ -45,13 +47,21 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
     clusterId !== ports.clusterId &&
     members.length > 1 &&
     members.some(({ peerUrls }) => peerUrls.some((url) => hasAddress(ownUrls, url)));
+  /** The peer port of Go etcd reveals a revision only through a hash. */
+  const decide = (url: string, report: PeerReport): Question => {
+    const request = { member: { id: 0n, peerUrls: [url] }, revision: restore.keyRevision };
+    return askHash({ ...asking, clusterId: report.clusterId }, request, (hash) => {
+      const isBehind = typeof hash === 'string' && hash.includes('future revision');
+      if (isBehind) ports.log.error(emptyClusterText(report));
+      else ports.onFatal(storeVerdict(host.disk, ports.paths, splitText(report, restore)));
+    });
+  };
   const ask = (url: string): Question => {
     const onReport = (report: PeerReport | string | undefined): void => {
       pending.delete(url);
       if (typeof report !== 'object' || !isOldCluster(report)) return;
       cancel();
-      const reason = splitText(report, restore.configuredUrls);
-      ports.onFatal(storeVerdict(host.disk, ports.paths, reason));
+      pending.set(url, decide(url, report));
     };
     return askMember(
       asking,

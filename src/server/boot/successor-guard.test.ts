@@ -7,7 +7,9 @@ import {
   goPeer,
   membersOf,
   PATHS,
+  reportingPeer,
   ScriptedPeers,
+  standingOf,
   urlOf,
 } from '../../../test/doubles/scripted-peers.js';
 import { utf8 } from '../../base/bytes.js';
@@ -51,7 +53,7 @@ function start(
     world,
     pending: guardFirstStart(
       world.ports,
-      { paths: PATHS, replay, backend, isInPlace, isRestored },
+      { paths: PATHS, replay, backend, isInPlace, isRestored, keyRevision: 7 },
       (refusal, loneRestore) => {
         world.loneRestore = loneRestore;
         world.done(refusal);
@@ -118,6 +120,16 @@ test('a lone restore does not take another with the same member ID for itself', 
   assert.match(start({ 2: announcing('1/100/0/5') }, restored).world.result(), /recovered too/);
 });
 
+test('the refusal warns of a quorum that may have started empty', () => {
+  const at = (revision) => reportingPeer('1 2', standingOf('', { revision }));
+  for (const [peer, expected] of [
+    [at(6), /address\. Its revision 6 is below 7, so it lacks/],
+    [at(7), /address\. To keep/],
+    [QUORUM, /address\. If its revision is below 7, it lacks/],
+  ])
+    assert.match(start({ 2: { ...QUORUM, ...peer } }).world.result(), expected);
+});
+
 test('a change to TLS is no move', () => {
   const { world } = start({}, { advertisePeerUrls: ['https://10.0.0.1:2380'] });
   assert.equal(world.result(), undefined);
@@ -132,7 +144,12 @@ test('a stop ends the wait and the search', () => {
 
 test('only a member without predecessors continues to ask while it serves', () => {
   const source = [1, 2].map(urlOf).join();
-  const lone = { storedUrls: [urlOf(1)], configuredUrls: undefined, listedUrls: [urlOf(2)] };
+  const lone = {
+    storedUrls: [urlOf(1)],
+    configuredUrls: undefined,
+    listedUrls: [urlOf(2)],
+    keyRevision: 7,
+  };
   for (const [old, expected] of [
     [[], lone],
     [[1], undefined],

@@ -23,22 +23,20 @@ import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Question } from '../consensus/ask-member.js';
 import type { BootstrapPorts } from './join.js';
 import { type SearchResult, searchQuorum } from './quorum-search.js';
-import { refusalText } from './second-cluster-messages.js';
+import { type RecoveredData, refusalText } from './second-cluster-messages.js';
 import { isAtStoredAddress, peerUrlMismatch } from '../../cluster/own-peer-urls.js';
 
 /** Go etcd redials as often. */
 const DIALS_AWAITED_MS = 5 * PEER_REDIAL_MS;
 
 /** What lone-restore-watch.ts continues with. */
-export interface LoneRestore {
+export interface LoneRestore extends RecoveredData {
   readonly storedUrls: readonly string[];
-  /** This member's peer URLs, if they are not the stored ones. */
-  readonly configuredUrls: readonly string[] | undefined;
   /** Of the other members. */
   readonly listedUrls: readonly string[];
 }
 
-export interface RecoveredMember {
+export interface RecoveredMember extends Pick<RecoveredData, 'keyRevision'> {
   readonly paths: DataDirPaths;
   readonly replay: Pick<WalReplay, 'nodeId' | 'lastTerm' | 'lastIndex'>;
   readonly backend: Backend;
@@ -51,7 +49,7 @@ export interface RecoveredMember {
 /** Returns undefined if there is nothing to check. Otherwise it calls `done` once, later. */
 export function guardFirstStart(
   ports: BootstrapPorts,
-  { paths, replay, backend, isInPlace, isRestored }: RecoveredMember,
+  { paths, replay, backend, isInPlace, isRestored, keyRevision }: RecoveredMember,
   done: (refusal: string | undefined, loneRestore?: LoneRestore) => void,
 ): Question | undefined {
   const { host, member, dialingUrls = [] } = ports;
@@ -80,10 +78,15 @@ export function guardFirstStart(
     ? replay.nodeId
     : BigInt(crc32c(0, utf8(member.advertisePeerUrls.join())));
   const search = { ...replay, nodeId, clusterId: undefined, isInPlace: true, revision: 0 };
-  const restore = { storedUrls: ownUrls, configuredUrls: configured, listedUrls: listed };
+  const restore = {
+    storedUrls: ownUrls,
+    configuredUrls: configured,
+    listedUrls: listed,
+    keyRevision,
+  };
   const onResult = (found: SearchResult): void => {
     if (found === undefined) done(undefined, isSuccessor ? undefined : restore);
-    else done(storeVerdict(host.disk, paths, refusalText(found, configured)).message);
+    else done(storeVerdict(host.disk, paths, refusalText(found, restore)).message);
   };
   let pending: Question = host.timers.after(DIALS_AWAITED_MS, () => {
     const urls = new Set([...listed, ...dialingUrls]);

@@ -52,7 +52,10 @@ export function askHashes(
 /** A string says why the member returned no hash. */
 export function askHash(
   question: HashQuestion,
-  { member, revision }: { readonly member: MemberRecord; readonly revision: Revision },
+  {
+    member,
+    revision,
+  }: { readonly member: Pick<MemberRecord, 'id' | 'peerUrls'>; readonly revision: Revision },
   done: (answer: PeerHash | string) => void,
 ): Question {
   const headers = [

@@ -15,7 +15,7 @@ import {
   recoverOn,
   rejoin,
 } from './recoveries.js';
-import { assertServe, restore, stoppedCluster } from './restores.js';
+import { assertServe, BUMP, restore, stoppedCluster } from './restores.js';
 import { initialCluster, play, story } from './stage.js';
 
 story('old members boot at every step', (stage) => bootOldMembersAtEveryStep(stage, 'current'));
@@ -30,7 +30,7 @@ story('a recovery beside a quorum is refused, also when that has gone later', as
   await a.run(IN_PLACE);
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);
-  assert.match(error, /To keep that cluster, run "etcdctl member join"/);
+  assert.match(error, /address\. To keep that cluster, run "etcdctl member join"/);
   await b.run('etcdctl put late in-the-old-cluster');
   await c.stop();
   a.start();
@@ -125,7 +125,7 @@ async function startOldMembersLater(stage) {
   const hosts = await stoppedCluster(stage, stage.hosts('abc'));
   const [a, b, c] = hosts;
   a.moveAside();
-  await a.run('etcdutl snapshot restore old.db --data-dir=data');
+  await a.run(`etcdutl snapshot restore old.db --data-dir=data ${BUMP}`);
   await stage.start([a]);
   b.start();
   await stage.site.sleep(10_000);
@@ -157,6 +157,35 @@ story('a lone restore that has stopped can continue with its writes', async (sta
   await a.run(/etcdctl member update \w+ --peer-urls[ =]\S+\d/.exec(output)[0]);
   for (const host of old) await rejoin(host, a);
   await assertServe(stage, hosts, 'restored');
+});
+
+test('a lone restore serves on beside wiped members of Go etcd', {
+  skip: !findOracles(),
+}, async () => {
+  await play(await realSite(['current', 'go']), async (stage) => {
+    const hosts = await stoppedCluster(stage, stage.hosts('abc'));
+    const [a, ...wiped] = hosts;
+    await restore(a, 'old.db', [a]);
+    await stage.start([a]);
+    for (const host of wiped) {
+      host.moveAside();
+      host.start('', { release: 'go' });
+    }
+    await a.logged(/lacks its data.*Stop its members, and join them/);
+    await stage.stop(wiped);
+    for (const host of wiped) await rejoin(host, a);
+    await assertServe(stage, hosts, 'old');
+  });
+});
+
+story('a refusal beside wiped members says that they lack the data', async (stage) => {
+  const [a, ...wiped] = await stoppedCluster(stage, stage.hosts('abc'));
+  for (const host of wiped) host.moveAside();
+  await stage.start(wiped);
+  await a.run(IN_PLACE);
+  a.start();
+  const { error } = await a.refuses(/would start a second cluster/);
+  assert.match(error, /Its revision 1 is below 4, so it lacks recovered data/);
 });
 
 story('the only member that was restored is advised to join the quorum', async (stage) => {
