@@ -183,5 +183,6 @@ test('predecessors count before --initial-cluster', () => {
 
 test('the advice to join names the configured peer URL if the directory has another', () => {
   const { world } = start({ 2: QUORUM }, { advertisePeerUrls: [urlOf(4)], isInPlace: false });
-  assert.match(world.result(), /with --peer-urls http:..10.0.0.4:2380\./);
+  assert.match(world.result(), /with --peer-urls http:..10.0.0.4:2380\..*correct its peer URL/);
+  assert.doesNotMatch(start({ 2: QUORUM }).world.result(), /peer.URL/i);
 });
