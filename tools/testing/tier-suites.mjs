@@ -77,7 +77,7 @@ export const SUITES_OF_TIER = {
     goPrograms(),
     mutants(),
     ...simulations(DEEP_SEEDS_FACTOR),
-    ...ALL_FILES.filter((file) => tierOf(file) === 'deep' || hasDeepCounts(file)).map(longTest),
+    ...ALL_FILES.filter((file) => tierOf(file) === 'deep' || hasDeepCounts(file)).map(deepTest),
     ...[OLDEST_VERSION, ...VERSIONS].flatMap((version) =>
       testsOfEachNode().map((suite) => onNode(version, suite)),
     ),
@@ -122,6 +122,13 @@ function test(file) {
 function longTest(file) {
   const suite = test(file);
   return { ...onNode(RELEASE_VERSION, suite), name: suite.name };
+}
+
+/** Files in memory count towards the memory limit of the member that writes them. */
+function deepTest(file) {
+  const suite = longTest(file);
+  const hasMemoryLimit = readFileSync(join(ROOT, file), 'utf8').includes('limitedLauncher');
+  return { ...suite, needsDisk: suite.needsDisk || hasMemoryLimit };
 }
 
 /** The tests of a module share a process, because starting one takes longer than most of them. */
