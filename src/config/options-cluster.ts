@@ -185,7 +185,7 @@ export const CLUSTER_OPTIONS = optionRows([
     isExtension: true,
     type: 'bool',
     standard: String(MEMBER_DEFAULTS.checksRestore),
-    help: 'Compare the history, and the data after a restore, with each peer, and exchange no Raft messages with one that differs. After etcdutl recover, also stop the old members.',
+    help: 'Compare the history, and the data after a restore, with each peer, and exchange no Raft messages with one that differs. A member that was recovered, or restored alone, refuses its first start beside a quorum of old members. A recovered member then stops those that dial it. One that was restored alone stops if they form a quorum within an hour.',
   },
   {
     name: 'auto-compaction-retention',

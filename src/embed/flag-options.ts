@@ -161,8 +161,9 @@ export interface FlagOptions {
   readonly turnClientsAway?: boolean | undefined;
   /**
    * Compare the history, and the data after a restore, with each peer, and exchange no Raft
-   * messages with one that differs. After etcdutl recover, also stop the old members. Default:
-   * `true`.
+   * messages with one that differs. A member that was recovered, or restored alone, refuses its
+   * first start beside a quorum of old members. A recovered member then stops those that dial it.
+   * One that was restored alone stops if they form a quorum within an hour. Default: `true`.
    */
   readonly restoreCheck?: boolean | undefined;
   /** Auto compaction retention length. 0 means disable auto compaction. Default: `0`. */

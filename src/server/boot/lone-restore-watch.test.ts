@@ -2,12 +2,24 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memberList, PATHS, ScriptedPeers, urlOf } from '../../../test/doubles/scripted-peers.js';
+import {
+  memberList,
+  PATHS,
+  reportingPeer,
+  ScriptedPeers,
+  standingOf,
+  urlOf,
+} from '../../../test/doubles/scripted-peers.js';
 import { watchLoneRestore } from './lone-restore-watch.js';
 
 const READ = '/downgrade/enabled';
+const HASH = '/members/hashkv';
 const OWN_CLUSTER = 0xc2n;
-const quorumOf = (...list) => ({ '/members': memberList(...list), [READ]: { body: 'false' } });
+const quorumOf = (...list) => ({
+  '/members': memberList(...list),
+  [READ]: { body: 'false' },
+  [HASH]: { body: '{}' },
+});
 
 function watch(peers, restore = {}) {
   const world = new ScriptedPeers(peers);
@@ -35,8 +47,7 @@ test('a later quorum that lists its address stops it once, with a verdict', () =
 });
 
 test('a quorum that lacks the restored data is only reported, once', () => {
-  const withHash = (response) =>
-    watch({ 2: { ...quorumOf('1 2'), '/members/hashkv': response } }).world;
+  const withHash = (response) => watch({ 2: { ...quorumOf('1 2'), [HASH]: response } }).world;
   const world = withHash(({ body }) => {
     assert.equal(Buffer.from(body).toString(), '{"revision":7}');
     return { status: 400, body: 'mvcc: required revision is a future revision' };
@@ -47,8 +58,35 @@ test('a quorum that lacks the restored data is only reported, once', () => {
   assert.match(world.lines.at(-1), /cluster c1 .* lacks its data/);
 
   const compacted = { status: 400, body: 'mvcc: required revision has been compacted' };
-  for (const response of [{ body: '{}' }, compacted, { delayMs: 60_000 }])
+  for (const response of [{ body: '{}' }, compacted, { body: '{}', delayMs: 50_000 }])
     assert.match(withHash(response).result(), /serves as a second cluster/);
+});
+
+test('a peer that reports its revision computes no hash', () => {
+  const at = (revision) => {
+    const report = reportingPeer('1 2', standingOf('', { revision }));
+    return watch({ 2: { [READ]: {}, ...report } }).world;
+  };
+  assert.match(at(7).result(), /serves as a second cluster/);
+  const world = at(6);
+  world.time.advance(100);
+  assert.deepEqual(world.results, []);
+  assert.match(world.lines.join(), /may have writes of its own.*member join"$/);
+});
+
+test('a failed hash is repeated after five seconds, and a hung one delays no other peer', () => {
+  for (const [response, count] of [
+    [{ status: 500 }, 2],
+    [{ delayMs: 700_000 }, 1],
+  ]) {
+    const peers = { 2: { ...quorumOf('1 2'), [HASH]: response } };
+    const { world } = watch(peers, { listedUrls: [2, 3].map(urlOf) });
+    world.time.advance(10_000);
+    assert.equal(world.asked.filter((request) => request.endsWith(HASH)).length, count);
+    assert.deepEqual(world.results, []);
+    world.peers[3] = quorumOf('1 3');
+    assert.match(world.result(), /second cluster/);
+  }
 });
 
 test('nothing less stops it, and it keeps asking', () => {
@@ -57,6 +95,8 @@ test('nothing less stops it, and it keeps asking', () => {
     hung: { ...quorumOf('1 2'), [READ]: { delayMs: 60_000 } },
     'stopped meanwhile': { [READ]: {} },
     'restarted meanwhile': { [READ]: {}, '/members': { status: 503 } },
+    'stopped before the hash': { ...quorumOf('1 2'), [HASH]: undefined },
+    'a failed hash': { ...quorumOf('1 2'), [HASH]: { status: 400, body: 'I/O error' } },
     unrelated: quorumOf('2 3'),
     'its own cluster': quorumOf('1 2', OWN_CLUSTER),
     'a single member': quorumOf('1'),
@@ -93,7 +133,7 @@ test('it ends with a second member, after an hour, and at a stop', () => {
   world.assertIdle();
   assert.equal(world.asked.length, 18_000);
 
-  for (const path of [READ, '/members', '/members/hashkv']) {
+  for (const path of [READ, '/members', HASH]) {
     const stopped = watch({ 2: { ...quorumOf('1 2'), [path]: { delayMs: 1000 } } });
     stopped.world.assertCancels(stopped.pending, 100);
   }

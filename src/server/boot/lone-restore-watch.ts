@@ -12,7 +12,7 @@ import type { TimerHandle } from '../../host/host.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
 import { askMember, type Question } from '../consensus/ask-member.js';
-import { askHash } from '../maintenance/peer-hashes.js';
+import { askHash, HASH_TIMEOUT_MS } from '../maintenance/peer-hashes.js';
 import { askReport, type PeerReport } from '../origin/peer-report.js';
 import type { BootstrapPorts } from './join.js';
 import { ELECTIONS_AWAITED, LINEARIZABLE_PATH } from './quorum-search.js';
@@ -23,6 +23,8 @@ import type { LoneRestore } from './successor-guard.js';
 const INTERVAL_MS = 2 * PEER_REDIAL_MS;
 /** Later, an old machine that boots by accident must not stop the member that the clients use. */
 const DURATION_MS = 3_600_000;
+/** A failed hash is logged, and may have been costly for the peer. */
+const HASH_RETRY_MS = 5000;
 
 interface WatchPorts extends BootstrapPorts {
   readonly paths: DataDirPaths;
@@ -47,21 +49,29 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
     clusterId !== ports.clusterId &&
     members.length > 1 &&
     members.some(({ peerUrls }) => peerUrls.some((url) => hasAddress(ownUrls, url)));
+  const decide = (report: PeerReport, hasData: boolean): void => {
+    cancel();
+    if (hasData) ports.onFatal(storeVerdict(host.disk, ports.paths, splitText(report, restore)));
+    else ports.log.error(emptyClusterText(report, restore));
+  };
+  const pause = (url: string): Question =>
+    host.timers.after(HASH_RETRY_MS, () => pending.delete(url));
   /** The peer port of Go etcd reveals a revision only through a hash. */
-  const decide = (url: string, report: PeerReport): Question => {
+  const askRevision = (url: string, report: PeerReport): Question => {
+    const question = { ...ports, clusterId: report.clusterId, timeoutMs: HASH_TIMEOUT_MS };
     const request = { member: { id: 0n, peerUrls: [url] }, revision: restore.keyRevision };
-    return askHash({ ...asking, clusterId: report.clusterId }, request, (hash) => {
-      const isBehind = typeof hash === 'string' && hash.includes('future revision');
-      if (isBehind) ports.log.error(emptyClusterText(report));
-      else ports.onFatal(storeVerdict(host.disk, ports.paths, splitText(report, restore)));
+    return askHash(question, request, (hash) => {
+      if (typeof hash === 'object' || hash.includes('has been compacted')) decide(report, true);
+      else if (hash.includes('future revision')) decide(report, false);
+      else pending.set(url, pause(url));
     });
   };
   const ask = (url: string): Question => {
     const onReport = (report: PeerReport | string | undefined): void => {
       pending.delete(url);
       if (typeof report !== 'object' || !isOldCluster(report)) return;
-      cancel();
-      pending.set(url, decide(url, report));
+      if (report.standing) decide(report, report.standing.revision >= restore.keyRevision);
+      else pending.set(url, askRevision(url, report));
     };
     return askMember(
       asking,

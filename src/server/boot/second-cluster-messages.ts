@@ -12,16 +12,17 @@ export interface RecoveredData {
   readonly keyRevision: Revision;
 }
 
-const CORRECT_URL =
-  'If the member that continues was restored like this one, first correct its peer URL as "etcdctl doctor" advises';
+const CORRECT_URL = 'first correct its peer URL as "etcdctl doctor" advises';
+const CONTINUE =
+  "To continue with the recovered data, stop that cluster's members, and keep them stopped until you have joined them to this one";
 
 /** Before the first start. */
 export function refusalText(found: NonNullable<SearchResult>, data: RecoveredData): string {
-  const cause =
+  const text =
     'rival' in found
-      ? `the member at ${found.rival.name} was recovered too`
-      : `${clusterText(found)} has a quorum at an old member's address${revisionText(found, data)}`;
-  return `this recovered member would start a second cluster: ${cause}. ${choiceText(data)}. If that cluster is unrelated or this member is a clone, do neither, and pass --restore-check=false once`;
+      ? `the member at ${found.rival.name} was recovered too. ${choiceText(data)}`
+      : `${clusterText(found)} has a quorum at an old member's address. ${quorumAdvice(found, data)}`;
+  return `this recovered member would start a second cluster: ${text}. If that cluster is unrelated or this member is a clone, do neither, and pass --restore-check=false once`;
 }
 
 /** After the member has served. */
@@ -30,16 +31,21 @@ export function splitText(report: PeerReport, data: RecoveredData): string {
 }
 
 /** The member continues to serve. */
-export function emptyClusterText(report: PeerReport): string {
-  return `${clusterText(report)} serves beside this restored member, and lacks its data, as after a start on empty directories. Stop its members, and join them to this one with "etcdctl member join"`;
+export function emptyClusterText(report: PeerReport, { configuredUrls }: RecoveredData): string {
+  const text = `${clusterText(report)} serves beside this restored member, and lacks its data, as after a start on empty directories. It may have writes of its own: copy those that you need. Stop its members, and join them to this one with "etcdctl member join"`;
+  return configuredUrls === undefined
+    ? text
+    : `${text}. This member was restored with another address, so ${CORRECT_URL}`;
 }
 
 /** Wiped members bootstrap a cluster with the old ID and names. */
-function revisionText({ standing }: PeerReport, { keyRevision }: RecoveredData): string {
+function quorumAdvice({ standing }: PeerReport, data: RecoveredData): string {
+  const lacks = 'it lacks recovered data and may have started empty';
   if (standing === undefined)
-    return `. If its revision is below ${keyRevision}, it lacks recovered data and may have started empty`;
-  if (standing.revision >= keyRevision) return '';
-  return `. Its revision ${standing.revision} is below ${keyRevision}, so it lacks recovered data and may have started empty`;
+    return `If its revision is below ${data.keyRevision}, ${lacks}. ${choiceText(data)}`;
+  if (standing.revision >= data.keyRevision) return choiceText(data);
+  const choice = `${CONTINUE}. To give up the recovered data, ${joinText(data)}${urlText(data)}`;
+  return `Its revision ${standing.revision} is below ${data.keyRevision}, so ${lacks}. ${choice}`;
 }
 
 function clusterText({ clusterId, members }: PeerReport): string {
@@ -47,8 +53,15 @@ function clusterText({ clusterId, members }: PeerReport): string {
   return `cluster ${hex(clusterId)} (${names})`;
 }
 
-function choiceText({ configuredUrls: configured }: RecoveredData): string {
-  const flag = configured === undefined ? '' : ` with --peer-urls ${configured.join()}`;
-  const choice = `To keep that cluster, ${JOIN_ADVICE}${flag}. To continue with the recovered data, stop its members first, and keep them stopped until you have joined them`;
-  return configured === undefined ? choice : `${choice}. ${CORRECT_URL}`;
+function choiceText(data: RecoveredData): string {
+  return `To keep that cluster, ${joinText(data)}. ${CONTINUE}${urlText(data)}`;
+}
+
+function joinText({ configuredUrls: urls }: RecoveredData): string {
+  return urls === undefined ? JOIN_ADVICE : `${JOIN_ADVICE} with --peer-urls ${urls.join()}`;
+}
+
+function urlText({ configuredUrls }: RecoveredData): string {
+  if (configuredUrls === undefined) return '';
+  return `. If the member that continues was restored like this one, ${CORRECT_URL}`;
 }

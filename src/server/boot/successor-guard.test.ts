@@ -123,7 +123,7 @@ test('a lone restore does not take another with the same member ID for itself', 
 test('the refusal warns of a quorum that may have started empty', () => {
   const at = (revision) => reportingPeer('1 2', standingOf('', { revision }));
   for (const [peer, expected] of [
-    [at(6), /address\. Its revision 6 is below 7, so it lacks/],
+    [at(6), /address\. Its revision 6 is below 7, so it lacks.*empty\. To continue.*To give up/],
     [at(7), /address\. To keep/],
     [QUORUM, /address\. If its revision is below 7, it lacks/],
   ])

@@ -10,6 +10,9 @@ import type { Membership } from '../../cluster/membership.js';
 import type { AskPeer, PeerAnswer } from '../../peer/ports.js';
 import { askMember, type Question } from '../consensus/ask-member.js';
 
+/** A peer hashes its whole database before it responds. */
+export const HASH_TIMEOUT_MS = 600_000;
+
 export interface PeerHash {
   readonly hash: number;
   readonly compactRevision: Revision;

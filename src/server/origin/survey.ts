@@ -12,7 +12,7 @@ import type { MemberOptions } from '../../config/member-options.js';
 import type { Host } from '../../host/host.js';
 import type { AskPeer } from '../../peer/ports.js';
 import type { Question } from '../consensus/ask-member.js';
-import { askHash, type PeerHash } from '../maintenance/peer-hashes.js';
+import { askHash, HASH_TIMEOUT_MS, type PeerHash } from '../maintenance/peer-hashes.js';
 import type { ReadAnswer } from '../requests/read.js';
 import type { State } from '../state/state.js';
 import { hasAnyServed, needsReport } from './election-rules.js';
@@ -22,9 +22,7 @@ import { judge, needsComparison, type PeerRecord } from './peer-record.js';
 import { askReport, LOADING, type PeerReport } from './peer-report.js';
 import type { PeerTable } from './peer-table.js';
 
-/** A peer hashes its whole database before it responds. */
-const HASH_TIMEOUT_MS = 600_000;
-/** So it gets this many times as long to rest. */
+/** After a hash, a peer gets this many times as long to rest. */
 const REST_FACTOR = 4;
 const PAUSE_MS = 100;
 

@@ -107,6 +107,20 @@ story('a second lone restore finds the first one through the snapshot', async (s
   await a.refuses(/would start a second cluster/);
 });
 
+story("a single member's snapshot does not pass on an earlier source", async (stage) => {
+  const [a, b] = await stoppedCluster(stage, stage.hosts('ab'));
+  for (const host of [a, b]) {
+    host.flags = initialCluster([host]);
+    await restore(host, 'old.db', [host]);
+    await stage.start([host], '--restore-check=false');
+  }
+  await a.run('etcdctl snapshot save single.db');
+  await a.stop();
+  await restore(a, 'single.db', [a]);
+  a.start();
+  await assertServe(stage, [a], 'old');
+});
+
 story('a second lone restore that knows no address is dialed by the first', async (stage) => {
   const [a, b] = stage.hosts('ab');
   await stoppedCluster(stage, [a]);
@@ -147,14 +161,20 @@ story('a lone restore stops for a later quorum, and can join it', async (stage) 
   await assertServe(stage, hosts, 'last');
 });
 
+async function correctPeerUrl(host) {
+  const { output } = await host.attempt('etcdctl doctor');
+  await host.run(
+    /etcdctl member update \w+ --peer-urls[ =]\S+\d/.exec(output)?.[0] ?? assert.fail(output),
+  );
+}
+
 story('a lone restore that has stopped can continue with its writes', async (stage) => {
   const { hosts, error } = await startOldMembersLater(stage);
   const [a, ...old] = hosts;
   await stage.stop(old);
   a.machine.remove(/delete (\S+)$/.exec(error)[1]);
   await stage.start([a]);
-  const { output } = await a.attempt('etcdctl doctor');
-  await a.run(/etcdctl member update \w+ --peer-urls[ =]\S+\d/.exec(output)[0]);
+  await correctPeerUrl(a);
   for (const host of old) await rejoin(host, a);
   await assertServe(stage, hosts, 'restored');
 });
@@ -165,13 +185,15 @@ test('a lone restore serves on beside wiped members of Go etcd', {
   await play(await realSite(['current', 'go']), async (stage) => {
     const hosts = await stoppedCluster(stage, stage.hosts('abc'));
     const [a, ...wiped] = hosts;
-    await restore(a, 'old.db', [a]);
+    a.moveAside();
+    await a.run('etcdutl snapshot restore old.db --data-dir=data');
     await stage.start([a]);
     for (const host of wiped) {
       host.moveAside();
       host.start('', { release: 'go' });
     }
-    await a.logged(/lacks its data.*Stop its members, and join them/);
+    await a.logged(/lacks its data.*Stop its members, and join them.*first correct its peer URL/);
+    await correctPeerUrl(a);
     await stage.stop(wiped);
     for (const host of wiped) await rejoin(host, a);
     await assertServe(stage, hosts, 'old');
@@ -185,7 +207,12 @@ story('a refusal beside wiped members says that they lack the data', async (stag
   await a.run(IN_PLACE);
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);
-  assert.match(error, /Its revision 1 is below 4, so it lacks recovered data/);
+  assert.match(error, /Its revision 1 is below 4, so it lacks recovered data[^.]*\. To continue/);
+  await stage.stop(wiped);
+  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  await stage.start([a]);
+  for (const host of wiped) await rejoin(host, a);
+  await assertServe(stage, [a, ...wiped], 'last');
 });
 
 story('the only member that was restored is advised to join the quorum', async (stage) => {
@@ -228,10 +255,7 @@ story('of members that were each restored alone and start together, one serves',
   const serving = hosts.filter((host) => host.isServing);
   assert.equal(serving.length, 1);
   const [winner] = serving;
-  const { output } = await winner.attempt('etcdctl doctor');
-  await winner.run(
-    /etcdctl member update \w+ --peer-urls[ =]\S+\d/.exec(output)?.[0] ?? assert.fail(output),
-  );
+  await correctPeerUrl(winner);
   for (const host of hosts.filter((each) => each !== winner)) {
     const { error } = await host.refuses(/would start a second cluster/);
     assert.match(error, /first correct its peer URL as "etcdctl doctor" advises/);
