@@ -38,14 +38,11 @@ export function emptyClusterText(report: PeerReport, { configuredUrls }: Recover
     : `${text}. This member was restored with another address, so ${CORRECT_URL}`;
 }
 
-/** Wiped members bootstrap a cluster with the old ID and names. */
 function quorumAdvice({ standing }: PeerReport, data: RecoveredData): string {
-  const lacks = 'it lacks recovered data and may have started empty';
-  if (standing === undefined)
-    return `If its revision is below ${data.keyRevision}, ${lacks}. ${choiceText(data)}`;
-  if (standing.revision >= data.keyRevision) return choiceText(data);
+  if (standing === undefined || standing.revision >= data.keyRevision)
+    return `First check its data: wiped members start an empty cluster with the same ID. ${choiceText(data)}`;
   const choice = `${CONTINUE}. To give up the recovered data, ${joinText(data)}${urlText(data)}`;
-  return `Its revision ${standing.revision} is below ${data.keyRevision}, so ${lacks}. ${choice}`;
+  return `Its revision ${standing.revision} is below ${data.keyRevision}, so it lacks recovered data and may have started empty. ${choice}`;
 }
 
 function clusterText({ clusterId, members }: PeerReport): string {

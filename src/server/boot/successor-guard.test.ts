@@ -124,8 +124,8 @@ test('the refusal warns of a quorum that may have started empty', () => {
   const at = (revision) => reportingPeer('1 2', standingOf('', { revision }));
   for (const [peer, expected] of [
     [at(6), /address\. Its revision 6 is below 7, so it lacks.*empty\. To continue.*To give up/],
-    [at(7), /address\. To keep/],
-    [QUORUM, /address\. If its revision is below 7, it lacks/],
+    [at(7), /address\. First check its data[^.]*\. To keep/],
+    [QUORUM, /address\. First check its data[^.]*\. To keep/],
   ])
     assert.match(start({ 2: { ...QUORUM, ...peer } }).world.result(), expected);
 });
