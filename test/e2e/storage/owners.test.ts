@@ -48,3 +48,29 @@ test('every offline tool keeps the owner and the mode', async (t) => {
   run(join(folder, 'restored'), 'snapshot', 'restore', snapshot);
   run(join(folder, 'rebuilt'), 'backup', 'restore', url);
 });
+
+test('a missing directory gets the owner of its parent, or of the data directory', async (t) => {
+  const folder = temporaryFolder(t, 'owners');
+  const [state, snapshot] = [join(folder, 'state'), join(folder, 'snapshot.db')];
+  const member = await startServer(t, { dataDir: join(folder, 'data') });
+  etcdctl(member, 'snapshot', 'save', snapshot);
+  mkdirSync(state);
+  outputOf('chown', [OWNER, state]);
+  const peerUrl = 'http://127.0.0.1:1';
+  const recover = ['recover', snapshot, '--name=m', `--initial-advertise-peer-urls=${peerUrl}`];
+  const etcdutl = (...args) => outputOf(join(ROOT, 'bin', 'etcdutl'), args);
+  const commands = {
+    join: (flags) => etcdctl(member, 'member', 'join', `--peer-urls=${peerUrl}`, ...flags),
+    restore: (flags) => etcdutl('snapshot', 'restore', snapshot, ...flags),
+    recover: (flags) => etcdutl(...recover, ...flags),
+    'in-place': (flags) => etcdutl(...recover, '--in-place', ...flags),
+  };
+  for (const [name, run] of Object.entries(commands)) {
+    run([`--data-dir=${state}/${name}/data`, `--wal-dir=${folder}/${name}/wal`]);
+    for (const path of outputOf('find', [state, join(folder, name)])
+      .trim()
+      .split('\n'))
+      assert.equal(ownerOf(path), OWNER, path);
+  }
+  assert.equal(statSync(folder).uid, process.getuid());
+});

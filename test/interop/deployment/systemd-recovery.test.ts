@@ -96,6 +96,12 @@ test('recovery and replacement under systemd', { skip: skipWithoutSystemd() }, a
     },
   );
 
+  await t.test('the service can write a directory that member join has created as root', () => {
+    sh("sed -i 's|/var/lib/m2|&/new/data|' /etc/default/m2.yml");
+    whileStopped(2, joinLine(2, 1, '--data-dir /var/lib/m2/new/data --name m2'));
+    assert.equal(etcdctl(2, 'get round --print-value-only'), '5');
+  });
+
   await t.test('too little space is found before anything moves', () => {
     sh('systemctl stop m3');
     const files = () => sh('find /var/lib/m3 /var/lib/wal | sort');

@@ -3,14 +3,22 @@
 // A new entry gets the owner of its directory, and a file that replaces another gets that one's owner and
 // mode. Changes go through a descriptor, so a symbolic link cannot redirect them.
 
-import { closeSync, constants, fchmodSync, fchownSync, openSync, statSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fchmodSync,
+  fchownSync,
+  openSync,
+  statSync,
+} from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { atOnce } from '../disk-error.js';
 
 export class KeptOwners {
   private readonly prefixes: readonly string[];
 
-  /** Only what is below these directories is changed. */
+  /** Only these directories, their missing parents and their contents are changed. */
   constructor(directories: readonly string[]) {
     this.prefixes = directories.filter((path) => path !== '').map((path) => resolve(path) + sep);
   }
@@ -22,12 +30,21 @@ export class KeptOwners {
   /** Throws DiskError. */
   onCreated(path: string): void {
     if (this.covers(path)) copyOwner(dirname(path), path, false);
+    else if (this.prefixes.some((prefix) => prefix.startsWith(resolve(path) + sep))) {
+      // A volume's root often belongs to root. The member's other directory then shows the service user.
+      const model = [dirname(path), ...this.prefixes].find(hasOwnerOtherThanRoot);
+      if (model !== undefined) copyOwner(model, path, false);
+    }
   }
 
   /** Throws DiskError. */
   beforeRename(from: string, to: string): void {
     if (this.covers(to)) copyOwner(to, from, true);
   }
+}
+
+function hasOwnerOtherThanRoot(path: string): boolean {
+  return existsSync(path) && statSync(path).uid !== 0;
 }
 
 function copyOwner(model: string, path: string, withMode: boolean): void {
