@@ -41,6 +41,7 @@ import {
 } from '../wire/gen/authpb.js';
 import { type Identity, NOBODY } from './identity.js';
 import { KeyRanges } from './key-ranges.js';
+import { hasSameHash } from './password-queue.js';
 import { placePermission } from './permission-order.js';
 import type { Tokens } from './tokens.js';
 
@@ -109,7 +110,8 @@ export class AuthStore {
   follow(before: AuthStore): void {
     if (this.revision !== before.revision) this.tokens.clear();
     for (const name of this.userNames()) {
-      const isUnchanged = this.login(name)?.hash === before.login(name)?.hash;
+      const [hash, earlier] = [this.login(name)?.hash, before.login(name)?.hash];
+      const isUnchanged = hash === earlier || hasSameHash(hash, earlier);
       if (isUnchanged) this.passwordRevisions.set(name, before.passwordRevision(name));
     }
   }
@@ -301,7 +303,8 @@ export class AuthStore {
     const kept = hasNone || password === 'unreadable' ? new Uint8Array(0) : password;
     this.putUser(name, { ...record, password: kept });
     this.changed();
-    this.passwordRevisions.set(name, this.currentRevision);
+    if (!hasSameHash(latin1(kept), latin1(record.password)))
+      this.passwordRevisions.set(name, this.currentRevision);
     this.tokens.forgetUser(name);
     this.log.info('changed a password of a user', { 'user-name': name });
     return undefined;

@@ -48,6 +48,11 @@ export interface PasswordLogin {
   readonly account?: CostAccount | undefined;
 }
 
+export interface NewPassword extends Pick<PasswordLogin, 'password' | 'from' | 'account'> {
+  /** The user's password field. Its bcrypt hash is kept if the password and the cost are the same. */
+  readonly current?: string | undefined;
+}
+
 interface Work {
   readonly run: (over: () => void) => void;
   readonly refuse: () => void;
@@ -64,6 +69,11 @@ interface WrongPasswords {
 
 const HASH_CHARS = 60;
 
+/** Whether two password fields have the same bcrypt hash, and so accept the same password. */
+export function hasSameHash(one = '', other = ''): boolean {
+  return one.length >= HASH_CHARS && other.startsWith(one.slice(0, HASH_CHARS));
+}
+
 export class PasswordQueue {
   private readonly options: PasswordQueueOptions;
   /** By host; none is empty. The one whose turn it is comes first. */
@@ -78,18 +88,32 @@ export class PasswordQueue {
     this.options = options;
   }
 
-  hash(
-    { password, from, account }: Pick<PasswordLogin, 'password' | 'from' | 'account'>,
-    done: (hash: string | EtcdError) => void,
-  ): { cancel(): void } {
-    const { host, bcryptCost, suffixOf } = this.options;
+  hash(request: NewPassword, done: (hash: string | EtcdError) => void): { cancel(): void } {
+    const { password, from } = request;
+    const { suffixOf } = this.options;
     return this.enqueue(from, done, (answer) => {
-      charge(account, bcryptUnits(bcryptCost));
-      host.passwords.hash(password, bcryptCost, (hash) => {
+      this.keepOrHash(request, (hash) => {
         if (hash === undefined || suffixOf === undefined) answer(hash ?? Errors.tooManyRequests);
         else
           suffixOf(password, (suffix) => answer(suffix ? hash + suffix : Errors.tooManyRequests));
       });
+    });
+  }
+
+  private keepOrHash(
+    { password, current = '', account }: Omit<NewPassword, 'from'>,
+    done: (hash: string | undefined) => void,
+  ): void {
+    const { host, bcryptCost } = this.options;
+    charge(account, bcryptUnits(bcryptCost));
+    if (costOf(current) !== bcryptCost) {
+      host.passwords.hash(password, bcryptCost, done);
+      return;
+    }
+    const stored = current.slice(0, HASH_CHARS);
+    host.passwords.compare(password, stored, (isEqual) => {
+      if (isEqual) done(stored);
+      else this.keepOrHash({ password, account }, done);
     });
   }
 

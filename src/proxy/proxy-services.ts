@@ -40,7 +40,7 @@ export function registerServices(methods: GrpcMethods, options: ServiceOptions):
   kv.register(methods);
   const newest = { revision: 0, bytes: EMPTY_BYTES };
   const hub = new WatchHub({ port, prefix: namespace.prefix, endpointCount, newest }, registry);
-  const watch = new ProxyWatch({ hub, callers, namespace, newest });
+  const watch = new ProxyWatch({ timers: port.host.timers, hub, callers, namespace, newest });
   watch.register(methods);
   registerCluster(methods, upstream, cluster);
   registerKeepAlive(methods, new Renewals(port), callers);

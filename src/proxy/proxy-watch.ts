@@ -10,7 +10,10 @@
 // read; so is a watch whose turn to be created has not come.
 
 import {
+  announcesDenial,
   controlMessage,
+  DENIED_REASON,
+  denialStatus,
   DUPLICATE_ID,
   EventMessages,
   fragments,
@@ -25,6 +28,7 @@ import {
 import type { Revision } from '../base/units.js';
 import { decodeFor } from '../client/calls/call-port.js';
 import { statusOfText } from '../client/calls/status-text.js';
+import type { TimerHandle, Timers } from '../host/host.js';
 import { batchFrom, type EventBatch } from '../mvcc/watch/watch-events.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../rpc/server-call.js';
@@ -54,9 +58,12 @@ const TOKEN_EXPIRED: GrpcStatus = {
   code: Code.unavailable,
   message: 'grpc-proxy: the auth token of this stream is no longer valid; open the stream again',
 };
+/** Each watch has its own stream to a member, so the denials of one change arrive apart. */
+const DENIALS_WAIT_MS = 500;
 const FRAGMENT_BYTES_MAX = REQUEST_BYTES_MAX_DEFAULT + GRPC_OVERHEAD_BYTES;
 
 export interface ProxyWatchPorts {
+  readonly timers: Timers;
   readonly hub: WatchHub;
   readonly callers: CallerMetadata;
   readonly namespace: Namespace;
@@ -115,6 +122,8 @@ class ClientStream implements CallEvents {
   private readonly creations: Creation[] = [];
   /** Left out until there is room. */
   private readonly stalled = new Set<ClientWatch>();
+  private readonly denied = new Set<ClientWatch>();
+  private denialTimer: TimerHandle | undefined;
   private nextId = 0n;
   progress: Progress | undefined;
   private asksAgain = false;
@@ -202,6 +211,7 @@ class ClientStream implements CallEvents {
   forget(watch: ClientWatch): void {
     if (!this.watches.delete(watch.id)) return;
     this.stalled.delete(watch);
+    this.denied.delete(watch);
     this.service.bytes -= bytesOf(watch.watched);
     this.service.ports.hub.leave(watch);
   }
@@ -286,6 +296,28 @@ class ClientStream implements CallEvents {
 
   // ------------------------------------------------------------------------------------- the end
 
+  /** Ends the stream as a member does when a running watch has lost its permission. */
+  deny(watch: ClientWatch): void {
+    if (this.hasEnded) return;
+    this.denied.add(watch);
+    if (this.denied.size === this.watches.size) this.failDenied();
+    else
+      this.denialTimer ??= this.service.ports.timers.after(DENIALS_WAIT_MS, () =>
+        this.failDenied(),
+      );
+  }
+
+  private failDenied(): void {
+    this.denialTimer?.cancel();
+    this.denialTimer = undefined;
+    if (this.denied.size === 0) return;
+    if (announcesDenial(this.call)) {
+      for (const { id: watchId } of this.denied)
+        this.tell({ watchId, canceled: true, cancelReason: DENIED_REASON });
+    }
+    this.fail(denialStatus(this.watches.size - this.denied.size));
+  }
+
   fail({ code, message }: GrpcStatus | EtcdError): void {
     this.call.finish(code, message);
     this.end();
@@ -294,6 +326,7 @@ class ClientStream implements CallEvents {
   private end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
+    this.denialTimer?.cancel();
     this.service.streams.delete(this);
     for (const watch of [...this.watches.values()]) this.forget(watch);
   }
@@ -406,10 +439,13 @@ class ClientWatch implements WatchReceiver {
 
   onRefused({ compactRevision, cancelReason }: Refusal): void {
     const { stream, id: watchId, creation } = this;
-    if (creation.answer === undefined) {
+    const status = statusOfText(cancelReason);
+    const isDenied = status.code === Code.permissionDenied;
+    if (creation.answer === undefined || (isDenied && !this.isCreated)) {
       creation.answer = stream.refusal(cancelReason);
       this.end(undefined);
-    } else if (isStaleToken(statusOfText(cancelReason))) stream.fail(TOKEN_EXPIRED);
+    } else if (isStaleToken(status)) stream.fail(TOKEN_EXPIRED);
+    else if (isDenied) stream.deny(this);
     else this.end({ watchId, canceled: true, compactRevision, cancelReason });
   }
 
@@ -420,7 +456,9 @@ class ClientWatch implements WatchReceiver {
       this.stream.service.ports.hub.join(this);
       return;
     }
-    this.stream.fail(this.creation.answer && isStaleToken(status) ? TOKEN_EXPIRED : status);
+    if (this.isCreated && status.message === Errors.permissionDenied.message)
+      this.stream.deny(this);
+    else this.stream.fail(this.creation.answer && isStaleToken(status) ? TOKEN_EXPIRED : status);
   }
 }
 

@@ -3,7 +3,7 @@
 // test/scenarios/access/revocation.test.ts has the cases that depend on time.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import { RECORDS } from '../../src/api/methods/records.js';
 import { until } from '../harness/eventually.js';
 import { type DescribedCall, type Outcome, routesOf } from './described-calls.js';
@@ -18,6 +18,7 @@ interface Change {
   readonly keepsReads?: true;
   prepare?(member: RevocationMember): Promise<unknown>;
   apply(member: RevocationMember): Promise<unknown>;
+  afterWrites?(member: RevocationMember): Promise<unknown>;
 }
 
 const PASSWORDS = ['simple token', 'JWT', 'tenant'] as const;
@@ -48,6 +49,10 @@ const CHANGES: Readonly<Record<string, Change>> = {
     keeps: EXTERNAL,
     apply: ({ root }) => root.auth.userChangePassword({ name: 'alice', password: 'new' }),
   },
+  'user passwd with the same password': {
+    keeps: USERS,
+    apply: ({ root }) => root.auth.userChangePassword({ name: 'alice', password: 'p' }),
+  },
   'user revoke-role': {
     ends: WITH_ROLE,
     apply: ({ root }) => root.auth.userRevokeRole({ name: 'alice', role: 'alice' }),
@@ -63,6 +68,11 @@ const CHANGES: Readonly<Record<string, Change>> = {
   'revoke and grant again': {
     keeps: WITH_ROLE,
     apply: (member) => revoke(member).then(() => grant(member, 2)),
+  },
+  'revoke, write and grant again': {
+    keeps: WITH_ROLE,
+    apply: revoke,
+    afterWrites: (member) => grant(member, 2),
   },
   'tenant remove-user': {
     ends: ['tenant'],
@@ -135,6 +145,7 @@ class Round {
       (await fetch(`${member.url}/v2/keys/v2?value=${SECRET}`, { method: 'PUT', headers })).ok,
     );
     await member.bob.lease.leaseRevoke({ id: this.lease });
+    await change.afterWrites?.(member);
     const results = Object.entries(this.calls).map(async ([name, call]) => [name, await call]);
     return Object.fromEntries(await Promise.all(results));
   }
@@ -251,23 +262,26 @@ async function servedMethods(member: RevocationMember, change: Change): Promise<
   return [...served];
 }
 
-for (const credential of CREDENTIALS) {
-  test(`credential: ${credential}`, async (t) => {
-    const member = new RevocationMember(credential);
-    await member.start(t);
-    for (const [name, change] of Object.entries(CHANGES)) {
-      if (!change.ends?.includes(credential) && !change.keeps?.includes(credential)) continue;
-      await t.test(`open calls after ${name}`, () => checkOpenCalls(member, name, change));
-    }
-    for (const name of ['user delete', 'user passwd']) {
-      if (CHANGES[name].keeps?.includes(credential)) continue;
-      await t.test(`each method after ${name}`, async () => {
-        const expected = credential === 'certificate' ? OPEN_TO_CERTIFICATES : [];
-        assert.deepEqual(await servedMethods(member, CHANGES[name]), expected);
-      });
-    }
-  });
-}
+// Each lost permission takes ten idle seconds.
+describe('changes of access', { concurrency: true }, () => {
+  for (const credential of CREDENTIALS) {
+    test(`credential: ${credential}`, async (t) => {
+      const member = new RevocationMember(credential);
+      await member.start(t);
+      for (const [name, change] of Object.entries(CHANGES)) {
+        if (!change.ends?.includes(credential) && !change.keeps?.includes(credential)) continue;
+        await t.test(`open calls after ${name}`, () => checkOpenCalls(member, name, change));
+      }
+      for (const name of ['user delete', 'user passwd']) {
+        if (CHANGES[name].keeps?.includes(credential)) continue;
+        await t.test(`each method after ${name}`, async () => {
+          const expected = credential === 'certificate' ? OPEN_TO_CERTIFICATES : [];
+          assert.deepEqual(await servedMethods(member, CHANGES[name]), expected);
+        });
+      }
+    });
+  }
+});
 
 test('--auth-strict-revocation=false keeps watches and old JWTs, as Go etcd does', async (t) => {
   const member = new RevocationMember('JWT');

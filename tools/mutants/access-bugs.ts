@@ -48,10 +48,9 @@ export const ACCESS_BUGS: readonly Bug[] = [
     simulation: 'cluster',
     edits: [
       {
-        file: 'src/api/grpc/watch.ts',
-        find: 'if (refusal === undefined) watcher.authRevision = this.authRevision();',
-        replace:
-          'if (endReason === undefined && watcher.authRevision > 0) return true;\n    if (refusal === undefined) return true;',
+        file: 'src/api/grpc/watch-access.ts',
+        find: 'if (refusal === undefined) {',
+        replace: 'if (refusal === undefined || watcher.authRevision > 0) {',
       },
     ],
     says: /^u\d receives events without access/,
@@ -62,21 +61,20 @@ export const ACCESS_BUGS: readonly Bug[] = [
     simulation: 'cluster unrest',
     edits: [
       {
-        file: 'src/api/grpc/watch.ts',
-        find: 'this.grant = new CallGrant(this.server, call);',
-        replace:
-          'this.grant = new CallGrant(this.server, call);\nthis.firstAuth = this.server.state.auth;',
+        file: 'src/api/grpc/watch-access.ts',
+        find: 'this.stream = stream;',
+        replace: 'this.stream = stream;\nthis.firstAuth = server.state.auth;',
       },
       {
-        file: 'src/api/grpc/watch.ts',
-        find: 'if (watcher.authRevision === REVOKED) return false;',
+        file: 'src/api/grpc/watch-access.ts',
+        find: 'allows(watcher: Watcher): boolean {',
         replace:
-          'if (watcher.authRevision === REVOKED) return false;\nif (this.firstAuth !== this.server.state.auth) return true;',
+          'allows(watcher: Watcher): boolean {\nif (this.firstAuth !== this.server.state.auth) return true;',
       },
       {
-        file: 'src/api/grpc/watch.ts',
-        find: 'checkLogin(): void {',
-        replace: 'checkLogin(): void {\nif (this.firstAuth !== this.server.state.auth) return;',
+        file: 'src/api/grpc/watch-access.ts',
+        find: 'review(): void {',
+        replace: 'review(): void {\nif (this.firstAuth !== this.server.state.auth) return;',
       },
     ],
     says: /^\w+ receives events without access/,

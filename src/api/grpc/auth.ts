@@ -129,7 +129,11 @@ export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
       const { password, hashedPassword } = request;
       // As in Go etcd, a client may send its own hash, and an empty hash matches no password.
       if (password === '') go(hashedPassword);
-      else hashFor(server, call, { authentication, password }, go);
+      else {
+        readPassword(server, call, request.name, (current) =>
+          hashFor(server, call, { authentication, password, current }, go),
+        );
+      }
     },
   };
 }
@@ -148,14 +152,38 @@ function logInWith(server: WriteServer, authentication: Authentication): LogIn {
   };
 }
 
+/**
+ * Yields the user's password field, so that setting the same password keeps its hash and its open calls.
+ * Only root gets it, because the duration of the comparison reveals whether a password is right.
+ */
+function readPassword(
+  server: WriteServer,
+  call: ServerCall,
+  name: string,
+  then: (current: string | undefined) => void,
+): void {
+  if (!server.state.auth.isEnabled || callerRefusal(server, call, 'root') !== undefined) {
+    then(undefined);
+    return;
+  }
+  server.read((error) => {
+    if (error !== undefined) call.fail(error);
+    else if (!call.isOver()) then(server.state.auth.login(name)?.hash);
+  });
+}
+
 /** Strangers do not make us hash anything. */
 function hashFor(
   server: WriteServer,
   call: ServerCall,
-  asked: { readonly authentication: Authentication; readonly password: string },
+  asked: {
+    readonly authentication: Authentication;
+    readonly password: string;
+    readonly current?: string | undefined;
+  },
   then: (hashedPassword: string) => void,
 ): void {
-  const { authentication, password } = asked;
+  const { authentication, password, current } = asked;
   const refusal = isTooLong(password)
     ? Errors.passwordTooLong
     : callerRefusal(server, call, 'credential');
@@ -163,7 +191,7 @@ function hashFor(
     call.fail(refusal);
     return;
   }
-  const request = { password, from: hostOf(call), account: call.origin };
+  const request = { password, current, from: hostOf(call), account: call.origin };
   const work = authentication.hash(request, (hashed) => {
     if (isEtcdError(hashed)) call.fail(hashed);
     else then(hashed);

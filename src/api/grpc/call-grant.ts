@@ -48,7 +48,9 @@ export class CallGrant {
 
   /** Since the last `bind`. The user's other calls then name different stored keys. */
   hasJoinedTenant(): boolean {
-    if (this.login === undefined || this.tenant !== undefined) return false;
+    if (this.tenant !== undefined) return false;
+    if (this.login === undefined) this.identify();
+    if (this.login === undefined) return false;
     return this.server.state.tenants.nameFor(this.login.username) !== undefined;
   }
 

@@ -7,8 +7,10 @@
 // Source: etcd server/etcdserver/api/v3rpc/watch.go.
 
 import { concatBytes } from '../../base/bytes.js';
+import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
 import { WATCH_BATCH_BYTES } from '../../base/limits.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
+import type { ServerCall } from '../../rpc/server-call.js';
 import {
   encodeWatchResponse,
   newWatchResponse,
@@ -19,6 +21,12 @@ import { withHeader } from './headers.js';
 
 /** Why a watch is refused whose id another one of the stream has. */
 export const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
+
+export const DENIED_REASON = `rpc error: code = PermissionDenied desc = ${Errors.permissionDenied.message}`;
+const PARTLY_DENIED = etcdError(
+  Code.unavailable,
+  'etcdserver: permission denied for a watcher of this stream; open the stream again to resume the others',
+);
 
 const TAG_HEADER = 0x0a;
 const TAG_WATCH_ID = 0x10;
@@ -37,6 +45,23 @@ export function controlMessage(
   fields: Partial<WatchResponse>,
 ): readonly Uint8Array[] {
   return withHeader(header, encodeWatchResponse(newWatchResponse(fields)));
+}
+
+/**
+ * The status of a stream on which a watcher has lost its permission. The whole stream must end, because
+ * python-etcd3 and aetcd ignore `canceled`. clientv3 resumes the other watchers only after Unavailable.
+ */
+export function denialStatus(otherWatchersCount: number): EtcdError {
+  return otherWatchersCount > 0 ? PARTLY_DENIED : Errors.permissionDenied;
+}
+
+/**
+ * Whether a denied watcher gets `canceled` before that status. npm's etcd3 needs it, because it stops
+ * resuming at the first watcher that is refused. clientv3, which sends this header, would close
+ * the watcher's channel without an error.
+ */
+export function announcesDenial(call: Pick<ServerCall, 'metadata'>): boolean {
+  return call.metadata('client-api-version') === undefined;
 }
 
 export class EventMessages {

@@ -9,7 +9,8 @@
 //   the progress that covers them.
 // - A client that does not read costs at most what `send` lets wait: its requests are not read
 //   either, and its watchers go on from the store when it has drained.
-// - After a change of users or roles, a watcher is authorized again before its next event.
+// - After a change of users or roles, a watcher is authorized again before its next event or
+//   progress (watch-access.ts).
 // Source: etcd server/etcdserver/api/v3rpc/watch.go.
 
 import type { KeySpace } from '../../base/key-space.js';
@@ -28,15 +29,9 @@ import {
 } from '../../base/limits.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { Revision } from '../../base/units.js';
-import type { TimerHandle } from '../../host/host.js';
+import type { Job, TimerHandle } from '../../host/host.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
-import {
-  endOf,
-  rangeEndOf,
-  type Watcher,
-  WatchVariant,
-  type WatchSink,
-} from '../../mvcc/watch/watchers.js';
+import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
 import type { CallEvents, Peer, ServerCall } from '../../rpc/server-call.js';
 import { Share, SharedBudget } from '../../rpc/share.js';
 import {
@@ -47,15 +42,16 @@ import {
   type WatchResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
-import { SHARED_MARK } from '../methods/sharing.js';
-import { CallGrant } from './call-grant.js';
-import { identityOf, rechecksOpenCalls } from './callers.js';
+import { identityOf } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { LargeRevision } from './large-revision.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
+import { authRevisionOf, type GuardedStream, WatchAccess } from './watch-access.js';
 import {
+  announcesDenial,
   controlMessage,
+  DENIED_REASON,
   DUPLICATE_ID,
   EventMessages,
   Fragmenter,
@@ -64,19 +60,12 @@ import {
 import { ConnectionPace, WatchPace } from '../../mvcc/watch/watch-pace.js';
 import type { WatchServer } from '../server-views.js';
 
-/** How often watch streams are checked for logins that have ended. */
-const LOGIN_CHECK_MS = 1000;
-/** Only after this code does clientv3 log in again and resume its watchers. */
-const LOGIN_NEEDED = etcdError(
-  Code.unavailable,
-  'etcdserver: the credentials of this watch stream are no longer valid; log in and open it again',
-);
+/** How often the service checks whether users or roles have changed. */
+const ACCESS_CHECK_MS = 250;
 const READ_TOO_SLOWLY = etcdError(
   Code.unavailable,
   'etcdserver: the client read a large revision too slowly and delayed a compaction or a snapshot; open the watch again',
 );
-/** The `authRevision` of a cancelled watcher that is still in the feed. */
-const REVOKED = -1;
 
 /** Watch id of what concerns no single watcher. */
 const NO_WATCHER = -1n;
@@ -98,7 +87,9 @@ export class WatchService {
   private readonly paces = new WeakMap<Peer, ConnectionPace>();
   private readonly memberPace: WatchPace;
   private checkTimer: TimerHandle | undefined;
-  private checkedAuthRevision = 0;
+  private review: Job | undefined;
+  /** Enabling authentication does not raise the auth revision. */
+  private reviewed = { revision: 0, isEnabled: false };
 
   constructor(server: WatchServer) {
     this.tenantsBudget = new SharedBudget(server.options.watchersBytes);
@@ -116,6 +107,7 @@ export class WatchService {
   stop(): void {
     for (const stream of this.streams) stream.sendFinalProgress();
     this.checkTimer?.cancel();
+    this.review?.cancel();
   }
 
   paceOf(peer: Peer): ConnectionPace {
@@ -131,21 +123,35 @@ export class WatchService {
     return share;
   }
 
-  /** Ends streams even if they have no events, so that clients log in and tenants get their share back. */
-  checkLoginsLater(): void {
-    this.checkTimer ??= this.server.host.timers.after(LOGIN_CHECK_MS, () => {
+  /** A change of access also reaches the streams that have no events. */
+  checkAccessLater(): void {
+    this.checkTimer ??= this.server.host.timers.after(ACCESS_CHECK_MS, () => {
       this.checkTimer = undefined;
       if (this.streams.size === 0 || !this.server.isRunning()) return;
-      const { revision } = this.server.state.auth;
-      if (revision !== this.checkedAuthRevision)
-        for (const stream of this.streams) stream.checkLogin();
-      this.checkedAuthRevision = revision;
-      this.checkLoginsLater();
+      if (this.review === undefined) this.reviewAfterChange();
+      this.checkAccessLater();
+    });
+  }
+
+  private reviewAfterChange(): void {
+    const { revision, isEnabled } = this.server.state.auth;
+    if (revision === this.reviewed.revision && isEnabled === this.reviewed.isEnabled) return;
+    this.reviewed = { revision, isEnabled };
+    const streams = this.streams.values();
+    this.review = this.server.host.jobs.start('normal', (pastBudget) => {
+      // The iterator of a set keeps its position when the loop is left.
+      for (const stream of streams) {
+        if (!this.server.isRunning()) break;
+        stream.access.review();
+        if (pastBudget()) return 'again';
+      }
+      this.review = undefined;
+      return 'done';
     });
   }
 }
 
-class WatchStream implements CallEvents, WatchSink, SharingStream {
+class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream {
   heardTurn = 0;
   readonly stalled: Watcher[] = [];
   private readonly service: WatchService;
@@ -153,10 +159,9 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   readonly call: ServerCall;
   private readonly pace: ConnectionPace;
   readonly watchers = new Map<bigint, Watcher>();
-  private readonly grant: CallGrant;
+  readonly access: WatchAccess;
   /** The tenant's share of the memory for watchers, which includes `bytes`. */
   private share: Share | undefined;
-  private isHalfClosed = false;
   /** Of a traced stream, by id. */
   private spans: Map<bigint, { end(): void }> | undefined;
   private nextId = 0n;
@@ -174,15 +179,15 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   /** Watchers that are told about progress: whether they had no event since the last time. */
   private readonly quiet = new Map<Watcher, boolean>();
   private progressTimer: TimerHandle | undefined;
-  /** Whether all watchers were up to date when the feed had this count and revision. */
-  private checked = { changeCount: -1, revision: 0, isUpToDate: false };
+  /** Whether all watchers were up to date when the feed had this count, at these revisions. */
+  private checked = { changeCount: -1, revision: 0, authRevision: 0, isUpToDate: false };
 
   constructor(service: WatchService, call: ServerCall) {
     this.service = service;
     this.server = service.server;
     this.call = call;
-    this.grant = new CallGrant(this.server, call);
-    if (rechecksOpenCalls(this.server)) service.checkLoginsLater();
+    this.access = new WatchAccess(this.server, this);
+    service.checkAccessLater();
     this.pace = service.paceOf(call.peer);
     this.server.metrics.store.watchStreams.value += 1;
     service.streams.add(this);
@@ -200,6 +205,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     this.service.streams.delete(this);
     this.server.metrics.store.watchStreams.value -= 1;
     this.progressTimer?.cancel();
+    this.access.close();
     this.large?.cancel();
     this.count(-this.bytes);
     this.server.watch.removeAll(this.watchers.values());
@@ -231,13 +237,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     if (!this.isFull) this.call.resume();
   }
 
-  onHalfClose(): void {
-    this.isHalfClosed = true;
-  }
+  onHalfClose(): void {}
 
   private create(request: WatchCreateRequest): void {
-    this.checkLogin();
-    if (this.hasEnded) return;
+    if (this.hasEnded || !this.access.checkLogin()) return;
     const key = request.key === '' ? '\0' : request.key;
     const end = endOf(key, request.rangeEnd);
     const bytes = bytesOf({ key, end: end ?? '' });
@@ -261,7 +264,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
       startRevision: request.startRevision,
       isFragmented: request.fragment,
     });
-    watcher.authRevision = this.authRevision();
+    watcher.authRevision = authRevisionOf(this.server);
     this.watchers.set(id, watcher);
     const startRevision = request.startRevision || this.server.state.store.currentRevision;
     this.oldestRevision = Math.min(this.oldestRevision, startRevision);
@@ -311,21 +314,13 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     const watcher = this.watchers.get(id);
     if (watcher === undefined) return;
     this.server.watch.remove(watcher);
-    this.forget(watcher, '');
-  }
-
-  private forget(watcher: Watcher, cancelReason: string): void {
-    const { id } = watcher;
+    this.access.forget(watcher);
     this.watchers.delete(id);
     this.spans?.get(id)?.end();
     this.spans?.delete(id);
     this.quiet.delete(watcher);
     this.count(-bytesOf(watcher));
-    this.tell(this.server.state.store.currentRevision, {
-      watchId: id,
-      canceled: true,
-      cancelReason,
-    });
+    this.tell(this.server.state.store.currentRevision, { watchId: id, canceled: true });
   }
 
   /** A new watcher needs a token that is valid now. From then on, the stream counts for its tenant. */
@@ -338,7 +333,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     if (refusal !== undefined) return refusal;
     const tenant = tenants.ofUser(who.username);
     if (isEtcdError(tenant)) return tenant;
-    this.grant.bind();
+    this.access.grant.bind();
     if (tenant !== undefined && this.share === undefined) {
       this.share = this.service.shareOf(tenant.dataPrefix);
       this.share.add(this.bytes);
@@ -346,49 +341,14 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     return undefined;
   }
 
-  private authRevision(): number {
-    const { auth } = this.server.state;
-    return auth.isEnabled ? auth.revision : 0;
-  }
-
-  /** Not during a delivery, because the final progress would cover the event that is withheld. */
-  checkLogin(): void {
-    const reason = this.endReason();
-    if (reason === undefined) return;
-    if (reason === LOGIN_NEEDED) this.sendFinalProgress();
-    this.fail(reason);
-  }
-
-  private endReason(): EtcdError | undefined {
-    // The user's writes no longer reach these watchers, so no event would end them.
-    if (this.watchers.size > 0 && this.grant.hasJoinedTenant()) return Errors.permissionDenied;
-    // A proxy may have shared this stream among several users before the checks began.
-    const isShared =
-      rechecksOpenCalls(this.server) && this.call.metadata(SHARED_MARK[0]) !== undefined;
-    const reason = this.grant.endReason();
-    return isShared || reason === Errors.invalidAuthToken ? LOGIN_NEEDED : reason;
-  }
-
-  /** Ends the watcher or the whole stream, unless it returns true. */
-  private reauthorize(watcher: Watcher): boolean {
-    if (watcher.authRevision === REVOKED) return false;
-    const endReason = this.endReason();
-    const refusal = endReason ?? this.grant.keyRefusal('read', watcher.key, rangeEndOf(watcher));
-    if (refusal === undefined) watcher.authRevision = this.authRevision();
-    else if (endReason !== undefined) this.fail(endReason);
-    // Its client may have a password, for which it got no token while authentication was off.
-    else if (watcher.authRevision === 0) this.fail(LOGIN_NEEDED);
-    else this.revoke(watcher, refusal);
-    return refusal === undefined;
-  }
-
-  private revoke(watcher: Watcher, refusal: EtcdError): void {
-    watcher.authRevision = REVOKED;
-    // The feed is in the middle of a delivery.
-    this.server.host.timers.endOfTurn(() => this.server.watch.remove(watcher));
-    this.forget(watcher, asGoPrints(refusal));
-    // A gateway client that ignores `canceled` would wait on this stream indefinitely.
-    if (this.isHalfClosed && this.watchers.size === 0) this.fail(refusal);
+  deny(status: EtcdError, denied: readonly Watcher[]): void {
+    if (status.code === Code.unavailable) this.sendFinalProgress();
+    if (announcesDenial(this.call)) {
+      const { currentRevision } = this.server.state.store;
+      for (const { id: watchId } of denied)
+        this.tell(currentRevision, { watchId, canceled: true, cancelReason: DENIED_REASON });
+    }
+    this.fail(status);
   }
 
   private fail(error: EtcdError): void {
@@ -408,8 +368,13 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   private isUpToDate(): boolean {
     const { changeCount } = this.server.watch;
     const revision = this.server.state.store.currentRevision;
+    const authRevision = authRevisionOf(this.server);
     const { checked } = this;
-    if (checked.changeCount === changeCount && checked.revision === revision) {
+    if (
+      checked.changeCount === changeCount &&
+      checked.revision === revision &&
+      checked.authRevision === authRevision
+    ) {
       return checked.isUpToDate;
     }
     let count = 0;
@@ -418,10 +383,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
       // One that compaction has ended waits for nothing.
       if (watcher.isOver) continue;
       count++;
-      isUpToDate = this.server.watch.isUpToDate(watcher);
+      isUpToDate = this.server.watch.isUpToDate(watcher) && this.access.allows(watcher);
       if (!isUpToDate) break;
     }
-    this.checked = { changeCount, revision, isUpToDate: isUpToDate && count > 0 };
+    this.checked = { changeCount, revision, authRevision, isUpToDate: isUpToDate && count > 0 };
     return this.checked.isUpToDate;
   }
 
@@ -435,7 +400,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     if (this.isUpToDate()) this.tell(currentRevision, { watchId: NO_WATCHER });
     else {
       for (const watcher of this.watchers.values()) {
-        if (this.server.watch.isUpToDate(watcher))
+        if (this.server.watch.isUpToDate(watcher) && !this.access.isPaused(watcher))
           this.tell(currentRevision, { watchId: watcher.id });
       }
     }
@@ -460,7 +425,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
     for (const [watcher, isQuiet] of this.quiet) {
       if (this.isFull) return;
       this.quiet.set(watcher, true);
-      if (isQuiet && this.server.watch.isUpToDate(watcher)) {
+      if (isQuiet && this.server.watch.isUpToDate(watcher) && this.access.allows(watcher)) {
         this.tell(revision, { watchId: watcher.id });
       }
     }
@@ -487,12 +452,18 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   }
 
   private goOn(): void {
-    if (this.stalled.length > 0) this.server.watch.resume(this.stalled.splice(0));
+    if (this.stalled.length > 0) this.resume([]);
   }
 
-  /** Of the stream, and of its connection, which many streams may share. */
-  hasRoom(): boolean {
-    if (this.isFull) return false;
+  resume(parked: readonly Watcher[]): void {
+    if (this.hasEnded) return;
+    const stalled = this.stalled.splice(0).concat(parked);
+    this.server.watch.resume(stalled.filter((watcher) => !this.access.parks(watcher)));
+  }
+
+  /** Of the stream, and of its connection, which many streams may share. A paused watcher has none. */
+  hasRoom(watcher: Watcher): boolean {
+    if (this.isFull || this.hasEnded || !this.access.allows(watcher)) return false;
     // failpoint: beforeSendWatchResponse defers this.goOn()
     if (this.call.hasRoom()) return true;
     if (!this.isWaiting) {
@@ -516,7 +487,6 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   /** HOT: bench/suites/watch. */
   deliver(watcher: Watcher, batch: EventBatch): void {
     if (this.hasEnded) return;
-    if (watcher.authRevision !== this.authRevision() && !this.reauthorize(watcher)) return;
     this.pace.count();
     this.service.events.value += batch.count;
     this.call.origin?.noteEvents(watcher, batch);
@@ -564,6 +534,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream {
   /** The id stays taken until the client cancels it, as with etcd. */
   deliverCompacted(watcher: Watcher, compactRevision: Revision): void {
     this.quiet.delete(watcher);
+    this.access.forget(watcher);
     this.tell(0, { watchId: watcher.id, canceled: true, compactRevision });
   }
 }

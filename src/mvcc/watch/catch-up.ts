@@ -317,7 +317,7 @@ export class CatchUp {
     if (batch === undefined) return;
     const part = batchFrom(batch, watcher.next);
     if (part.count === 0) return;
-    if (watcher.sink.hasRoom()) {
+    if (watcher.sink.hasRoom(watcher)) {
       watcher.next = this.main;
       watcher.sink.deliver(watcher, part);
       return;

@@ -318,7 +318,7 @@ export class WatchFeed {
         this.ports.timers.endOfTurn(this.turnEnded);
       }
       if (watcher.sink.isBusy(revision)) this.defer(watcher, revision);
-      else if (watcher.sink.hasRoom()) {
+      else if (watcher.sink.hasRoom(watcher)) {
         watcher.next = revision + 1;
         watcher.sink.deliver(watcher, batch);
       } else {

@@ -29,8 +29,8 @@ const END_OF_KEYS = '\u0100';
 export interface WatchSink {
   /** Of its watchers with the variant `translated`. A stored key belongs to one key space at most. */
   readonly space?: KeySpace | undefined;
-  /** False: events wait in the store until `WatchFeed.resume`. */
-  hasRoom(): boolean;
+  /** False: this watcher's events wait in the store until `WatchFeed.resume`. */
+  hasRoom(watcher: Watcher): boolean;
   /** True: the client gets so many messages that this revision should wait for a batch. */
   isBusy(revision: Revision): boolean;
   /** Events of the whole revisions [watcher.next, …]; the batch is shared and never changes. */

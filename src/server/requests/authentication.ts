@@ -6,7 +6,7 @@
 // administrator sees that somebody guesses.
 // Source: etcd server/etcdserver/v3_server.go (Authenticate, UserAdd).
 
-import { PasswordQueue } from '../../auth/password-queue.js';
+import { type NewPassword, PasswordQueue } from '../../auth/password-queue.js';
 import { encodeBase64 } from '../../base/base64.js';
 import { fromLatin1, utf8 } from '../../base/bytes.js';
 import type { CostAccount } from '../../base/cost.js';
@@ -113,10 +113,7 @@ export class Authentication {
   }
 
   /** As the log carries it. */
-  hash(
-    request: Pick<LoginRequest, 'password' | 'from' | 'account'>,
-    done: (hashed: string | EtcdError) => void,
-  ): { cancel(): void } {
+  hash(request: NewPassword, done: (hashed: string | EtcdError) => void): { cancel(): void } {
     return this.passwords.hash(request, (hash) => {
       done(isEtcdError(hash) ? hash : encodeBase64(fromLatin1(hash), 'standard'));
     });

@@ -3,123 +3,21 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RECORDS } from '../../../src/api/methods/records.js';
-import { checkMessage } from '../../../src/client/calls/raw-requests.js';
 import { decodeWatchResponse } from '../../../src/wire/gen/etcdserverpb.js';
-import { ClusterOnVirtualTime } from '../../harness/virtual/cluster-on-virtual-time.js';
-import { MemberOnVirtualTime } from '../../harness/virtual/member-on-virtual-time.js';
-import { Caller, type Token } from '../auth-world.js';
-import type { Call } from '../grpc-of-member.js';
+import {
+  CANCELED,
+  DENIED,
+  JWT,
+  OK,
+  received,
+  SIMPLE,
+  start,
+  startCluster,
+  Users,
+} from './users.js';
 
-const OK = '0 ';
-const DENIED = '7 etcdserver: permission denied';
 const OLD = '3 etcdserver: revision of auth store is old';
 const INVALID = '16 etcdserver: invalid auth token';
-const CANCELED = 'rpc error: code = PermissionDenied desc = etcdserver: permission denied';
-const SIMPLE = { kind: 'simple', ttlSeconds: 10 } as const;
-const JWT = {
-  kind: 'jwt',
-  algorithm: 'HS256',
-  ttlMs: 10_000,
-  privateKeyPath: '/secret',
-  publicKeyPath: '',
-} as const;
-
-class Users extends Caller {
-  readonly member: MemberOnVirtualTime;
-
-  constructor(member: MemberOnVirtualTime) {
-    super(member);
-    this.member = member;
-  }
-
-  /** alice and bob each have a role of the same name, with the keys from a to c. */
-  setUp(): this {
-    for (const name of ['alice', 'bob']) {
-      this.addUser(name);
-      this.addRole(name);
-      this.permit(name, ['a', 'b']);
-      this.permit(name, ['b', 'c']);
-      this.giveRole(name, name);
-    }
-    this.enable();
-    return this;
-  }
-
-  open(name: string, token: Token, ...requests: object[]): Call {
-    const { path, request, clientStreaming } = RECORDS.find((record) => record.name === name);
-    const call = this.grpc.open(path.slice(1), token);
-    for (const fields of requests) call.send(request.encode(checkMessage(request, fields, name)));
-    if (!clientStreaming) call.halfClose();
-    return call;
-  }
-
-  statusOf(call: Call): string {
-    this.member.runUntil(() => call.status() !== undefined);
-    return `${call.status().code} ${call.status().message}`;
-  }
-
-  call(name: string, token: Token, fields: object = {}): string {
-    return this.statusOf(this.open(name, token, fields));
-  }
-
-  asRoot(name: string, fields: object = {}): void {
-    assert.equal(this.call(name, this.login('root'), fields), OK);
-  }
-
-  watch(token: Token, ...keys: string[]): Call {
-    const call = this.open(
-      'Watch.Watch',
-      token,
-      ...keys.map((key) => ({ createRequest: { key } })),
-    );
-    this.member.runUntil(() => call.messages.length === keys.length);
-    call.messages.length = 0;
-    return call;
-  }
-
-  wait(durationMs: number): void {
-    let isDone = false;
-    this.member.time.after(durationMs, () => {
-      isDone = true;
-    });
-    this.member.runUntil(() => isDone);
-  }
-}
-
-function writeSecret({ disk }: MemberOnVirtualTime): void {
-  const secret = disk.open('/secret', { mode: 'create' });
-  secret.writeNow(Buffer.from('secret'), 0);
-  secret.close();
-}
-
-function start(options: object = {}): Users {
-  const member = new MemberOnVirtualTime(options);
-  writeSecret(member);
-  member.start();
-  return new Users(member).setUp();
-}
-
-function startCluster(options: object) {
-  const names = ['a', 'b', 'c'];
-  const cluster = new ClusterOnVirtualTime(names, options);
-  for (const name of names) writeSecret(cluster.member(name));
-  cluster.start();
-  return {
-    cluster,
-    leader: new Users(cluster.leader()).setUp(),
-    follower: new Users(cluster.follower()),
-  };
-}
-
-/** The keys of events, and the reasons of cancellations. */
-function received({ messages }: Call): string[] {
-  return messages
-    .map((message) => decodeWatchResponse(message))
-    .flatMap(({ canceled, cancelReason, events }) =>
-      canceled ? [cancelReason] : events.map(({ kv }) => kv.key),
-    );
-}
 
 for (const tokens of [SIMPLE, JWT]) {
   test(`${tokens.kind}: a watch, an observer and a waiting lock outlive their token`, () => {
@@ -170,7 +68,7 @@ for (const tokens of [SIMPLE, JWT]) {
     assert.equal(users.member.get('a/2'), undefined);
   });
 
-  test(`${tokens.kind}: removals that arrive in a snapshot end only their watchers`, () => {
+  test(`${tokens.kind}: removals that arrive in a snapshot affect only their watchers`, () => {
     const { cluster, leader, follower } = startCluster({
       tokens,
       snapshotCount: 10,
@@ -189,7 +87,9 @@ for (const tokens of [SIMPLE, JWT]) {
     leader.wait(5000);
     assert.ok(follower.member.running().state !== state, 'it received a snapshot');
     assert.deepEqual([received(alice), alice.status()?.code], [[], 14]);
-    assert.deepEqual([received(bob).sort(), bob.status()], [['b', CANCELED], undefined]);
+    assert.deepEqual([received(bob), bob.status()], [['b'], undefined]);
+    leader.wait(10_000);
+    assert.deepEqual([received(bob), bob.status()?.code], [['b', CANCELED], 14]);
   });
 
   test(`${tokens.kind}: a member that lags does not let an old token set the password again`, () => {
@@ -206,21 +106,25 @@ for (const tokens of [SIMPLE, JWT]) {
   });
 }
 
-test('only the affected watcher ends, at its next event', () => {
-  const users = start();
-  const watch = users.watch(users.login('alice'), 'a', 'a2', 'b');
-  const halfClosed = users.watch(users.login('alice'), 'a');
-  halfClosed.halfClose();
-  users.asRoot('Auth.RoleRevokePermission', { role: 'alice', key: 'a', rangeEnd: 'b' });
-  users.wait(5000);
-  const root = users.login('root');
-  for (const key of 'aab') users.open('KV.Put', root, { key });
-  assert.equal(users.statusOf(halfClosed), DENIED);
-  users.permit('alice', ['a', 'b'], root);
-  for (const key of ['a', 'a2']) users.asRoot('KV.Put', { key });
-  assert.deepEqual(received(watch), [CANCELED, 'b', 'a2']);
-  assert.equal(users.member.running().watch.watchersCount, 2);
-});
+for (const tokens of [SIMPLE, JWT]) {
+  test(`${tokens.kind}: the same password keeps open calls, also when it is set through a member that lags`, () => {
+    const { cluster, leader, follower } = startCluster({ tokens });
+    const root = follower.login('root');
+    cluster.cut(follower.member);
+    const change = { name: 'alice', password: 'new' };
+    leader.asRoot('Auth.UserChangePassword', change);
+    const alice = leader.login('alice', 'new');
+    const watch = leader.watch(alice, 'b');
+    const observer = leader.open('Election.Observe', alice, { name: 'a' });
+    leader.wait(10);
+    cluster.mend();
+    assert.equal(follower.call('Auth.UserChangePassword', root, change), OK);
+    leader.wait(15_000);
+    for (const key of ['a/1', 'b']) leader.asRoot('KV.Put', { key });
+    assert.deepEqual([received(watch), observer.messages.length], [['b'], 1]);
+    assert.equal(leader.call('Auth.UserChangePassword', leader.login('bob'), change), DENIED);
+  });
+}
 
 test('an observer needs the whole election, not only the key of its leader', () => {
   const users = start();

@@ -1,0 +1,194 @@
+// A watcher without its permission pauses, and then catches up or ends with its stream.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  decodeWatchResponse,
+  encodeWatchRequest,
+  newWatchRequest,
+} from '../../../src/wire/gen/etcdserverpb.js';
+import type { Call } from '../grpc-of-member.js';
+import { CANCELED, DENIED, received, start, startCluster, type Users } from './users.js';
+
+const RANGE = { key: 'a', rangeEnd: 'b' };
+const CLIENTV3 = { 'client-api-version': '3.7' };
+const PARTLY_DENIED = /^14 etcdserver: permission denied for a watcher/;
+
+const revoke = (users: Users) =>
+  users.asRoot('Auth.RoleRevokePermission', { role: 'alice', ...RANGE });
+const grant = (users: Users) =>
+  users.asRoot('Auth.RoleGrantPermission', { name: 'alice', perm: RANGE });
+const send = (call: Call, fields: object) => call.send(encodeWatchRequest(newWatchRequest(fields)));
+const take = (call: Call) => call.messages.splice(0).map((bytes) => decodeWatchResponse(bytes));
+
+function put(users: Users, keys: string): void {
+  for (const key of keys) users.asRoot('KV.Put', { key });
+}
+
+test('a paused watcher catches up in order, and each pause has its own ten seconds', () => {
+  const users = start();
+  const watch = users.watch(users.login('alice'), 'a', 'b');
+  const revisions = () =>
+    take(watch).flatMap(({ events }) => events.map(({ kv }) => kv.modRevision));
+  for (const [first, pauseMs] of [
+    [2, 3000],
+    [6, 9400],
+    [10, 9400],
+  ]) {
+    revoke(users);
+    put(users, 'aba');
+    users.wait(pauseMs);
+    assert.deepEqual(revisions(), [first + 1]);
+    grant(users);
+    put(users, 'a');
+    users.wait(300);
+    assert.deepEqual(revisions(), [first, first + 2, first + 3]);
+  }
+  users.wait(15_000);
+  assert.equal(watch.status(), undefined);
+});
+
+test('a paused watcher gets no progress, even if it has missed nothing', () => {
+  const users = start({ watchProgressIntervalMs: 1000 });
+  const requests = ['a', 'b'].map((key) => ({ createRequest: { key, progressNotify: true } }));
+  const watch = users.open('Watch.Watch', users.login('alice'), ...requests);
+  const notified = () => {
+    take(watch);
+    send(watch, { progressRequest: {} });
+    users.wait(2000);
+    return [...new Set(take(watch).map(({ watchId }) => Number(watchId)))].sort();
+  };
+  assert.deepEqual(notified(), [-1, 0, 1]);
+  revoke(users);
+  assert.deepEqual(notified(), [1]);
+  grant(users);
+  assert.deepEqual(notified(), [-1, 0, 1]);
+});
+
+for (const written of ['', 'a']) {
+  test(`streams end ten seconds after the last loss, with ${written.length} missed events`, () => {
+    const users = start();
+    const alice = users.login('alice');
+    const watches = [alice, { ...alice, ...CLIENTV3 }].flatMap((token) => [
+      users.watch(token, 'a', 'a2'),
+      users.watch(token, 'a', 'b'),
+    ]);
+    for (const change of [revoke, grant]) {
+      change(users);
+      users.wait(1000);
+    }
+    revoke(users);
+    put(users, written);
+    users.wait(5000);
+    users.asRoot('Auth.UserDelete', { name: 'bob' });
+    users.wait(4800);
+    assert.ok(watches.every((watch) => watch.status() === undefined));
+    users.wait(600);
+    assert.deepEqual(
+      watches.map((watch) => watch.status()?.code),
+      [7, 14, 7, 14],
+    );
+    assert.deepEqual(watches.map(received), [[CANCELED, CANCELED], [CANCELED], [], []]);
+    assert.equal(users.statusOf(watches[0]), DENIED);
+    assert.match(users.statusOf(watches[1]), PARTLY_DENIED);
+    assert.equal(users.member.running().watch.watchersCount, 0);
+  });
+}
+
+test('before its stream ends, only an allowed watcher learns a revision after the compaction', () => {
+  const users = start();
+  const watch = users.watch({ ...users.login('alice'), ...CLIENTV3 }, 'a', 'b');
+  revoke(users);
+  put(users, 'xyz');
+  users.asRoot('KV.Compact', { revision: 4 });
+  assert.match(users.statusOf(watch), PARTLY_DENIED);
+  assert.deepEqual(
+    take(watch).map(({ watchId, header }) => [watchId, header.revision]),
+    [[1n, 4]],
+  );
+});
+
+test('a compaction during the pause ends only a watcher whose events it removed', () => {
+  const users = start();
+  const watch = users.watch(users.login('alice'), 'a', 'a2');
+  revoke(users);
+  put(users, 'axy');
+  users.asRoot('KV.Put', { key: 'a2' });
+  users.asRoot('KV.Compact', { revision: 4 });
+  users.wait(1000);
+  assert.deepEqual(take(watch), []);
+  grant(users);
+  users.wait(300);
+  const outcomes = take(watch).map((one) => [one.watchId, one.compactRevision, one.events.length]);
+  assert.deepEqual(outcomes, [
+    [0n, 4, 0],
+    [1n, 0, 1],
+  ]);
+  revoke(users);
+  assert.deepEqual([users.statusOf(watch), received(watch)], [DENIED, [CANCELED]]);
+});
+
+test('a stream continues if its client cancels the paused watcher', () => {
+  const users = start();
+  const watch = users.watch(users.login('alice'), 'a', 'b');
+  revoke(users);
+  put(users, 'a');
+  send(watch, { cancelRequest: { watchId: 0n } });
+  users.wait(15_000);
+  put(users, 'b');
+  assert.deepEqual([received(watch), watch.status()], [['', 'b'], undefined]);
+});
+
+test('a grant counts on a member that applies it late', () => {
+  const { cluster, leader, follower } = startCluster({});
+  const watch = follower.watch(follower.login('alice'), 'a');
+  revoke(leader);
+  put(leader, 'a');
+  leader.wait(9700);
+  cluster.cut(follower.member);
+  grant(leader);
+  leader.wait(500);
+  cluster.mend();
+  leader.wait(15_000);
+  assert.deepEqual([received(watch), watch.status()], [['a'], undefined]);
+});
+
+test('auth disable ends a pause', () => {
+  const users = start();
+  const watch = users.watch(users.login('alice'), 'a');
+  revoke(users);
+  put(users, 'a');
+  users.asRoot('Auth.AuthDisable');
+  users.wait(300);
+  assert.deepEqual(received(watch), ['a']);
+});
+
+test('a deleted user has no pause, and each of its watchers is canceled', () => {
+  const users = start();
+  const watch = users.watch(users.login('alice'), 'a', 'b');
+  users.asRoot('Auth.UserDelete', { name: 'alice' });
+  put(users, 'a');
+  users.wait(300);
+  assert.deepEqual([received(watch), watch.status()?.code], [[CANCELED, CANCELED], 7]);
+});
+
+for (const [commonName, code] of [
+  [undefined, 14],
+  ['no user', 14],
+  ['carol', 7],
+  ['alice', undefined],
+]) {
+  test(`an idle watch from before auth enable, with the certificate of ${commonName}`, () => {
+    const users = start({ clientCertAuth: true });
+    users.asRoot('Auth.AuthDisable');
+    users.addUser('carol');
+    users.call('Tenant.TenantAdd', {}, { name: 'team' });
+    users.call('Tenant.TenantAddUser', {}, { name: 'team', user: 'carol' });
+    users.grpc.commonName = commonName;
+    const [watch, empty] = [users.watch({}, 'a'), users.watch({})];
+    users.wait(2000);
+    users.call('Auth.AuthEnable', {});
+    users.wait(300);
+    assert.deepEqual([watch.status()?.code, empty.status()], [code, undefined]);
+  });
+}
