@@ -426,11 +426,11 @@ export const CLIENT_REOPEN_PAUSE_MS_MAX = 1000;
 export const CLIENT_PROBE_TIMEOUT_MS = 2000;
 /** How long a failed lock or campaign waits for the deletion of its key before it rejects. */
 export const CLIENT_CLEANUP_WAIT_MS = 1000;
-/** Runs of a function whose keys others always change first; 9 rivals for one key need up to 40. */
+/** Runs of a function whose keys others always change first. */
 export const CLIENT_STM_ATTEMPTS_MAX = 1000;
 /** Pause between two runs, doubled with each conflict; of this span a random part is waited. */
 export const CLIENT_STM_PAUSE_MS = 1;
-export const CLIENT_STM_PAUSE_MS_MAX = 100;
+export const CLIENT_STM_PAUSE_MS_MAX = 4000;
 /** A watch that was told nothing for so long asks how far it is. */
 export const CLIENT_WATCH_PROGRESS_MS = 60_000;
 /** Arrived messages of a stream that nobody has read at which the server is held back. */

@@ -44,8 +44,14 @@ import {
   oneOf,
   REQUEST_CHECKS,
 } from '../calls/arguments.js';
+import { isRateLimited } from '../calls/transient.js';
 import { sleep } from '../calls/waits.js';
 import { retained } from '../calls/ownership.js';
+
+/** With slow commits, the longest pause is this many times their duration. */
+const PAUSE_COMMITS_MAX = 30;
+/** A slower commit, or a rejection by a tenant's rate limit, counts as this long. */
+const COMMIT_MS_MAX = 2000;
 
 /** What each level promises: all reads as of one revision; what may not have changed until then. */
 const ISOLATIONS = {
@@ -110,19 +116,26 @@ export async function runStm<Result>(
   asFunction(work, 'work');
   const options = checkOptions(given, STM_CHECKS);
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
+  const { clock, random } = caller.connection.host;
   let reads: readonly Read[] = [];
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
+    let commitMs = 0;
     try {
       const run = new Run(kv, space, options, await fetch(kv, space, reads, options));
       const result = await work(run);
+      const startUs = clock.monotonicUs();
       const committed = await run.commit();
+      commitMs = (clock.monotonicUs() - startUs) / 1000;
       if ('revision' in committed) return { result, revision: committed.revision };
       reads = committed.conflict;
     } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      if (isRateLimited(error) && attempt < attemptsMax) commitMs = COMMIT_MS_MAX;
       // The revision that this run reads at was compacted meanwhile: a newer one will do.
-      if (!(error instanceof EtcdError) || error.reason !== 'compacted') throw error;
+      else if (error.reason !== 'compacted') throw error;
     }
-    if (attempt < attemptsMax) await pause(caller, attempt, options.signal);
+    if (attempt < attemptsMax)
+      await sleep(caller, random.below(longestPauseMs(attempt, commitMs) + 1), options.signal);
   }
   const message = `etcdclient: the transaction conflicted with concurrent writes in all ${attemptsMax} attempts`;
   throw new EtcdError({ code: Code.aborted, message, reason: 'conflict' });
@@ -243,9 +256,14 @@ async function fetch(
   return { revision, found: new Map(reads.map(({ key }, at) => [space.key(key), results[at]])) };
 }
 
-/** Longer with each conflict, and by chance, so that rivals do not meet again. */
-function pause(caller: Caller, attempt: number, signal: AbortSignal | undefined): Promise<void> {
-  const { random } = caller.connection.host;
-  const longestMs = Math.min(CLIENT_STM_PAUSE_MS * 2 ** attempt, CLIENT_STM_PAUSE_MS_MAX);
-  return sleep(caller, random.below(longestMs + 1), signal);
+/**
+ * The pause grows until the rivals' attempts no longer overlap. It starts from the duration of the
+ * commit, which reflects the distance to the cluster, its load and a tenant's rate limit.
+ */
+function longestPauseMs(attempt: number, commitMs: number): number {
+  const firstMs = Math.max(CLIENT_STM_PAUSE_MS, Math.floor(Math.min(commitMs, COMMIT_MS_MAX)));
+  return Math.min(
+    firstMs * 2 ** attempt,
+    Math.max(CLIENT_STM_PAUSE_MS_MAX, PAUSE_COMMITS_MAX * firstMs),
+  );
 }

@@ -1,0 +1,29 @@
+// The cost of many concurrent stm calls on one key.
+
+import assert from 'node:assert/strict';
+import { scenario, times } from './client-scenario.js';
+import { setUp } from './tenants/tenant-scenario.js';
+
+for (const [calls, maxRps] of [
+  [300, 0],
+  [70, 50],
+  [300, 50],
+]) {
+  scenario(
+    `${calls} calls with max-rps ${maxRps} need at most 20 attempts each`,
+    3,
+    async (cluster, admin) => {
+      const { a } = await setUp(cluster, admin, { maxRps });
+      const attempts = new Array(calls).fill(0);
+      await times(calls, (i) =>
+        a.stm(async (stm) => {
+          attempts[i]++;
+          stm.put('n', String(Number((await stm.get('n'))?.text ?? 0) + 1));
+        }),
+      );
+      assert.equal((await a.kv.get('n')).text, String(calls));
+      assert.ok(Math.max(...attempts) <= 20, `${Math.max(...attempts)} attempts`);
+    },
+    600_000,
+  );
+}
