@@ -7,7 +7,7 @@ import { PASSWORDS_WAITING_MAX } from '../base/limits.js';
 import { createMemoryPasswords } from '../sim/world/memory-passwords.js';
 import { createNodeCrypto } from '../host/node/node-crypto.js';
 import { VirtualTime } from '../../test/doubles/virtual-time.js';
-import { PasswordQueue } from './password-queue.js';
+import { hasSameHash, PasswordQueue } from './password-queue.js';
 
 const HASH_MS = 60;
 
@@ -157,4 +157,26 @@ test('one at a time; who finds no room is told at once, who gives up makes some'
   for (const one of waiting.slice(2)) one.cancel();
   world.time.advance(3 * HASH_MS);
   assert.equal(answers.length, 3, 'the first was cancelled under way, two were left');
+});
+
+test('the same password keeps its hash unless the cost differs, and gets the current verifier', () => {
+  const world = new World();
+  const { time, hash } = world;
+  const crypto = createNodeCrypto();
+  const host = {
+    clock: time,
+    timers: time,
+    crypto,
+    passwords: createMemoryPasswords(time, crypto),
+  };
+  const set = (password, current, options = {}) => {
+    const queue = new PasswordQueue({ host, bcryptCost: 10, ...options });
+    return world.after((done) => queue.hash({ password, current, from: 'a' }, done)).answer;
+  };
+  const withVerifier = set('right', hash, { suffixOf: (_password, done) => done('$SCRAM') });
+  assert.deepEqual([set('right', hash), withVerifier], [hash, `${hash}$SCRAM`]);
+  assert.equal(set('right', withVerifier), hash);
+  assert.match(set('right', hash, { bcryptCost: 11 }), /^\$2a\$11\$/);
+  assert.ok(hasSameHash(hash, withVerifier) && hasSameHash(withVerifier, hash));
+  assert.ok(!hasSameHash(set('other', hash), hash) && !hasSameHash('', hash));
 });

@@ -330,7 +330,9 @@ export class SharedWatch {
     // After a restore, every revision that the receivers and the proxy have seen is invalid.
     const isRestored = status.code === Code.dataLoss;
     if (isRestored) this.ports.newest.revision = 0;
-    const concernsAll = isRestored || status.message === NOT_SHAREABLE.message;
+    // The receivers of a private watch have the same token.
+    const isDenied = this.origin.isPrivate && status.code === Code.permissionDenied;
+    const concernsAll = isRestored || isDenied || status.message === NOT_SHAREABLE.message;
     const lost = all.filter((receiver) => concernsAll || this.isLost(receiver, answer));
     for (const receiver of this.takeAsking()) receiver.onProgress(undefined, 0);
     for (const receiver of all) receiver.place = undefined;

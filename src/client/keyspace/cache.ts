@@ -1,17 +1,20 @@
 // A live local copy of a key range: `client.cache`.
 //
 // The copy always equals the range at one revision. It is loaded once and then follows a watch.
-// After a compaction or a restore it is loaded again, and the differences are reported as events.
+// After a compaction, a restore or a loss of access it is loaded again, and the differences are
+// reported as events.
 
 import { Code } from '../../base/errors.js';
+import { CLIENT_REOPEN_PAUSE_MS_MAX } from '../../base/limits.js';
 import type { ClientCall } from '../../rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, newRangeRequest } from '../../wire/gen/etcdserverpb.js';
 import { EventType, type KeyValue as Message, newKeyValue } from '../../wire/gen/mvccpb.js';
+import { isAccessLoss, outlastingAccessLoss } from '../calls/access-loss.js';
 import { checkOptions, rejectArgument } from '../calls/arguments.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { clientError, hasReason } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
-import type { Key, KeyRange, Keys, KeySpace } from '../calls/keys.js';
+import { type Key, type KeyRange, type Keys, type KeySpace, keyText } from '../calls/keys.js';
 import { Printable } from '../calls/printable.js';
 import { readRange } from '../streams/read-range.js';
 import { read, readPages } from './reads.js';
@@ -208,6 +211,8 @@ export class Cache extends Printable implements Iterable<KeyValue> {
         onAgain: () => this.verify(watcher),
         onEnd: (status) => {
           if (status.code === Code.outOfRange || status.code === Code.dataLoss) this.reload();
+          // The user may have moved to another tenant, so the watch cannot simply resume.
+          else if (isAccessLoss(status)) this.reload(CLIENT_REOPEN_PAUSE_MS_MAX);
           else this.end(connection.errorOf(status));
         },
       },
@@ -261,11 +266,16 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     for (const wake of this.waiters) wake();
   }
 
-  private reload(): void {
+  private reload(delayMs = 0): void {
     if (this.watcher === undefined) return;
     this.stopWatching();
     const options = { signal: this.signal };
-    persistently(this.caller, options, () => this.load(options)).catch((error) => this.end(error));
+    const subject = `the cache of ${JSON.stringify(keyText(this.range.key))}`;
+    const load = async (): Promise<void> => {
+      if (delayMs > 0) await sleep(this.caller, delayMs, this.signal);
+      await outlastingAccessLoss(this.caller, subject, options, () => this.load(options));
+    };
+    load().catch((error) => this.end(error));
   }
 
   private stopWatching(): void {

@@ -7,6 +7,7 @@ import { Code } from '../../base/errors.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../../base/limits.js';
 import type { Clock } from '../../host/host.js';
 import type { CallOptions, ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
+import { isAccessLoss } from '../calls/access-loss.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { watchDeletion } from '../streams/deletion-watch.js';
 import { keyQueueOf } from './key-queue.js';
@@ -56,6 +57,8 @@ export class Claim {
   private call: CallOptions = {};
   /** Why it ended before its release, if it did. */
   loss: unknown = undefined;
+  /** Its key has been in the wait queue. */
+  hasJoined = false;
   private line: PlaceInLine | undefined = undefined;
   private place: Place | undefined = undefined;
   private watch: ClientCall | undefined = undefined;
@@ -131,6 +134,7 @@ export class Claim {
       { ...this.options, call: this.call },
       {
         onWait: () => {
+          this.hasJoined = true;
           if (this.options.isTry) this.abort(connection.errorOf(LOCKED));
         },
         onUncertain: () => keyQueueOf(connection).sweepUntil(this.key, this.session.signal),
@@ -146,6 +150,7 @@ export class Claim {
     const { connection } = this.caller;
     const { key, revision: createRevision, won } = place;
     this.place = place;
+    this.hasJoined = true;
     if (this.signal.aborted) return;
     const { clock } = connection.host;
     holders.set(clock, (holders.get(clock) ?? new Set<Claim>()).add(this));
@@ -190,6 +195,9 @@ export class Claim {
     this.removal ??= new Promise<GrpcStatus | undefined>((resolve) => {
       const done = (status?: GrpcStatus, wasGone = false): void => {
         if (wasHeld && wasGone) this.loss = this.deletionError();
+        const outcome = status ?? this.line?.removalStatus;
+        if (outcome !== undefined && isAccessLoss(outcome))
+          keyQueueOf(this.caller.connection).sweepWhenAllowed(this.key, this.session.signal);
         this.leaveQueue();
         resolve(status);
       };

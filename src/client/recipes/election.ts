@@ -9,6 +9,7 @@ import {
   type ResponseHeader,
 } from '../../wire/gen/etcdserverpb.js';
 import type { KeyValue as Message } from '../../wire/gen/mvccpb.js';
+import { warnOfAccessLoss } from '../calls/access-loss.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { Claim } from './claim.js';
 import { Inbox } from '../calls/inbox.js';
@@ -143,6 +144,8 @@ export class Election {
           if (options.vacancy && !isVacant) inbox.put(options.vacancy());
           isVacant = true;
         },
+        onAccessLoss: (status) =>
+          warnOfAccessLoss(`the observer of ${JSON.stringify(this.prefix)}`, status),
         onEnd: (status) => inbox.finish(connection.errorOf(status)),
       },
     );

@@ -7,7 +7,10 @@
 // resumes. That key would block the lock for as long as its session lives, so it is swept.
 
 import { Code } from '../../base/errors.js';
+import { CLIENT_REOPEN_PAUSE_MS_MAX } from '../../base/limits.js';
+import type { GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, FilterType } from '../../wire/gen/etcdserverpb.js';
+import { isAccessLoss } from '../calls/access-loss.js';
 import type { CallPort } from '../calls/call-port.js';
 import { removeKey } from '../streams/line.js';
 import { readRange } from '../streams/read-range.js';
@@ -92,10 +95,22 @@ class KeyQueue {
     );
   }
 
-  private sweep(key: string, done: () => void): void {
-    readRange(this.port, { key, keysOnly: true }, {}, (_status, response) => {
+  /** The key's deletion was denied. Its session outlasts that, and would block the lock with it. */
+  sweepWhenAllowed(key: string, signal: AbortSignal): void {
+    const start = (): void =>
+      this.sweep(key, (status) => {
+        if (isAccessLoss(status)) this.sweepWhenAllowed(key, signal);
+        this.leave(key, start);
+      });
+    this.port.host.timers.after(CLIENT_REOPEN_PAUSE_MS_MAX, () => {
+      if (!signal.aborted) this.enter(key, start);
+    });
+  }
+
+  private sweep(key: string, done: (status: GrpcStatus) => void): void {
+    readRange(this.port, { key, keysOnly: true }, {}, (status, response) => {
       const revision = response?.kvs[0]?.createRevision;
-      if (revision === undefined) done();
+      if (revision === undefined) done(status);
       else removeKey(this.port, { key, revision }, done);
     });
   }

@@ -15,6 +15,7 @@ import {
   type RangeResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods } from '../../wire/gen/methods.js';
+import { isAccessLoss } from '../calls/access-loss.js';
 import { asCount, asFunction, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { Caller } from '../calls/calls.js';
 import { EtcdError, hasReason, type Reason } from '../calls/etcd-error.js';
@@ -98,6 +99,8 @@ export class LeaderLoop {
   private readonly runs: Set<Run>;
   /** Until its lease is known to be gone. Its key would block the next term for a whole TTL. */
   private session: Session | undefined;
+  /** Once a campaign has joined the wait queue, a denial is no longer a mistake in the setup. */
+  private retriesDenial = false;
 
   constructor(caller: Caller, options: LeaderOptions, candidate: Candidate) {
     this.caller = caller;
@@ -136,13 +139,18 @@ export class LeaderLoop {
       }
     });
     const claim = this.candidate.claim(session);
-    const place = await claim.acquire({ signal });
+    const place = await claim.acquire({ signal }).finally(() => {
+      this.retriesDenial ||= claim.hasJoined;
+    });
     const run = newLifetime(() => claim.signal.aborted);
     await whileLinked(run, [claim.signal, signal], async () => {
       try {
         await this.workAlone({ session, claim, place }, run.signal);
         run.signal.throwIfAborted();
       } catch (error) {
+        // The work's own denial is a mistake in the setup, unless the election is denied too.
+        if (error instanceof EtcdError && isAccessLoss(error))
+          this.retriesDenial = !(await this.isReadable(place, run.signal));
         // Each library reports an abort in its own way.
         throw run.signal.aborted ? run.signal.reason : error;
       } finally {
@@ -150,6 +158,13 @@ export class LeaderLoop {
         session.leave();
       }
     });
+  }
+
+  private isReadable({ key }: Place, signal: AbortSignal): Promise<boolean> {
+    return read(this.caller, { key }, signal).then(
+      () => !signal.aborted,
+      () => false,
+    );
   }
 
   /** Returns without working if an earlier run has not ended. The next term waits for that one. */
@@ -214,6 +229,7 @@ export class LeaderLoop {
 
   private mayRetry(error: unknown): error is EtcdError {
     if (!(error instanceof EtcdError)) return false;
+    if (this.retriesDenial && isAccessLoss(error)) return true;
     const rule = RETRIED[error.code];
     if (isTransient(this.caller.connection, error)) return true;
     return typeof rule === 'object' ? hasReason(error, ...rule) : rule;

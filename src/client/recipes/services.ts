@@ -3,6 +3,7 @@
 
 import { Code } from '../../base/errors.js';
 import { CLIENT_REOPEN_PAUSE_MS_MAX } from '../../base/limits.js';
+import { outlastingAccessLoss } from '../calls/access-loss.js';
 import {
   asCount,
   asFunction,
@@ -81,7 +82,11 @@ export class Service<Metadata = UntypedMetadata> extends Recipe {
       fail(error);
       throw error;
     }
-    this.maintain(entry, ended.signal).catch(fail);
+    const { signal } = ended;
+    const subject = `the registration ${JSON.stringify(entry.key)}`;
+    outlastingAccessLoss(caller, subject, { signal }, () => this.maintain(entry, signal)).catch(
+      fail,
+    );
     const close = async (closeOptions?: RequestOptions): Promise<void> => {
       const limits = checkOptions(closeOptions);
       ended.abort(clientError(Code.canceled, 'closed', 'the registration was closed'));

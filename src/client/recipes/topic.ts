@@ -10,14 +10,16 @@
 
 import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
+import { CLIENT_REOPEN_PAUSE_MS_MAX } from '../../base/limits.js';
+import { isAccessLoss, outlastingAccessLoss } from '../calls/access-loss.js';
 import { asCount, asName, type Check, checkOptions, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
-import { clientError, hasReason, invalidArgument } from '../calls/etcd-error.js';
+import { clientError, EtcdError, hasReason, invalidArgument } from '../calls/etcd-error.js';
 import { interruptible } from '../calls/interruptible.js';
 import type { KeyValue } from '../calls/key-value.js';
 import type { KeySpace } from '../calls/keys.js';
 import { bytesOf, get, list, put, type Value } from '../calls/operations.js';
-import { bounded, persistently, remaining } from '../calls/waits.js';
+import { bounded, persistently, remaining, sleep } from '../calls/waits.js';
 import { onAbort } from '../calls/signals.js';
 import { type Condition, compare, missing } from '../keyspace/txn.js';
 import { nextEvent } from '../streams/next-event.js';
@@ -61,6 +63,8 @@ const INSIDE_TOPIC = /^(.+?)\/(messages|subscribers)(?:\/|$)/s;
 const asStart: Check = (value, name) =>
   value === 'next' || value === 'oldest' ? value : asCount(value, name);
 const SUBSCRIBE_CHECKS = { name: asName, from: asStart, ...REQUEST_CHECKS };
+
+type Retry = <Result>(limits: RequestOptions, work: () => Promise<Result>) => Promise<Result>;
 
 interface Start {
   readonly next: number;
@@ -205,6 +209,7 @@ export class Topic extends Recipe {
     const { caller, kv } = this;
     const headKey = this.keys.head;
     let history: TopicHistory | undefined;
+    const [read, write] = [this.newRetry(), this.newRetry()];
     for (;;) {
       // A closed range of keys, so that the server counts only one page.
       const page = list({
@@ -213,7 +218,7 @@ export class Topic extends Recipe {
       });
       const before = get(this.keys.message(next - 1));
       const position = get(positionKey ?? headKey);
-      const { results, revision } = await persistently(caller, limits, () =>
+      const { results, revision } = await read(limits, () =>
         kv.txn(
           {
             if: previous ? this.isSame(previous) : [missing(this.keys.message(next - 1))],
@@ -241,10 +246,12 @@ export class Topic extends Recipe {
         if (next > last + 1) throw this.aheadError(next, last);
         history = new TopicHistory(kv, this.keys, { revision, head });
         const range = { ...this.space.range(headKey), startRevision: revision + 1 };
-        // The next read finds out what a restore means for this subscriber.
-        await nextEvent(caller, range, limits).catch((error: unknown) => {
-          if (!hasReason(error, 'restored')) throw error;
-          history = undefined;
+        // The next read finds out what a restore or a denial means for this subscriber.
+        await nextEvent(caller, range, limits).catch(async (error: unknown) => {
+          if (hasReason(error, 'restored')) history = undefined;
+          else if (error instanceof EtcdError && isAccessLoss(error))
+            await sleep(caller, CLIENT_REOPEN_PAUSE_MS_MAX, limits.signal);
+          else throw error;
         });
         continue;
       }
@@ -252,7 +259,7 @@ export class Topic extends Recipe {
         history = new TopicHistory(kv, this.keys, { revision, head });
       else if (history !== undefined) {
         const wanted = { next, count: PAGE_MESSAGES, current: { revision, head } };
-        found = await persistently(caller, limits, history.read.bind(history, wanted, limits));
+        found = await read(limits, history.read.bind(history, wanted, limits));
       }
       if (found.length === 0) throw this.behindError(next, positionKey);
       for (const message of found) {
@@ -266,6 +273,7 @@ export class Topic extends Recipe {
             positionKey,
             { sequence, message },
             { ...limits, signal: ackSignal },
+            write,
           );
           return isCurrent;
         };
@@ -283,6 +291,18 @@ export class Topic extends Recipe {
     }
   }
 
+  /** For one kind of request of a subscriber. After its first success, it also outlasts a denial. */
+  private newRetry(): Retry {
+    const subject = `a subscriber of topic ${JSON.stringify(this.name)}`;
+    let hadAccess = false;
+    return async (limits, work) => {
+      if (hadAccess) return await outlastingAccessLoss(this.caller, subject, limits, work);
+      const result = await persistently(this.caller, limits, work);
+      hadAccess = true;
+      return result;
+    };
+  }
+
   private isSame({ key, modRevision, value }: KeyValue): Condition[] {
     const byValue = value.length <= COMPARED_BYTES_MAX ? [compare(key, 'value', '=', value)] : [];
     return [compare(key, 'modRevision', '=', modRevision), ...byValue];
@@ -296,13 +316,14 @@ export class Topic extends Recipe {
     key: string | undefined,
     { sequence, message }: { sequence: number; message: KeyValue },
     limits: RequestOptions,
+    write: Retry,
   ): Promise<boolean> {
     if (key === undefined) return true;
     const position = digits(sequence);
     const isNext = compare(key, 'value', '=', digits(sequence - 1));
     const leftRetention = [missing(message.key), compare(this.keys.head, 'value', '>', position)];
     for (const evidence of [this.isSame(message), leftRetention]) {
-      const { succeeded, results } = await persistently(this.caller, limits, () =>
+      const { succeeded, results } = await write(limits, () =>
         this.kv.txn(
           { if: [isNext, ...evidence], then: [put(key, position)], else: [get(key)] },
           limits,

@@ -5,6 +5,7 @@
 // leader. Nothing is told twice. Source: etcd client/v3/concurrency/election.go.
 
 import { Code } from '../../base/errors.js';
+import { CLIENT_REOPEN_PAUSE_MS_MAX } from '../../base/limits.js';
 import type { CallOptions, ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import {
   decodeWatchResponse,
@@ -15,6 +16,7 @@ import {
   type WatchResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { EventType, type KeyValue } from '../../wire/gen/mvccpb.js';
+import { isAccessLoss } from '../calls/access-loss.js';
 import { type CallPort } from '../calls/call-port.js';
 import { prefixEnd } from '../calls/keys.js';
 import { headRequest } from './line.js';
@@ -26,6 +28,8 @@ export interface LeaderEvents {
   onLeader(header: ResponseHeader, leader: KeyValue): void;
   /** A lookup found no leader. */
   onVacant?(): void;
+  /** If given, the observer outlasts a loss of access that follows its first lookup. */
+  onAccessLoss?(status: GrpcStatus): void;
   /** The last event: it cannot go on. */
   onEnd(status: GrpcStatus): void;
 }
@@ -39,6 +43,7 @@ export class LeaderWatch {
   private watcher: Watcher | undefined = undefined;
   /** A new leader's key may be older than the last value of the one before. */
   private told: KeyValue | undefined = undefined;
+  private hadAccess = false;
   private isPaused = false;
   private isOver = false;
 
@@ -75,6 +80,7 @@ export class LeaderWatch {
         this.end(status);
         return;
       }
+      this.hadAccess = true;
       const { header = newResponseHeader(), kvs } = answer;
       const [leader] = kvs;
       if (leader === undefined) this.awaitOne(header.revision + 1);
@@ -137,6 +143,11 @@ export class LeaderWatch {
 
   private end(status: GrpcStatus): void {
     if (this.isOver) return;
+    if (this.hadAccess && this.events.onAccessLoss !== undefined && isAccessLoss(status)) {
+      this.events.onAccessLoss(status);
+      this.call = this.port.host.timers.after(CLIENT_REOPEN_PAUSE_MS_MAX, () => this.lookUp());
+      return;
+    }
     this.isOver = true;
     this.events.onEnd(status);
   }

@@ -181,6 +181,8 @@ export class PlaceInLine {
   private pending: { cancel(): void } | undefined = undefined;
   private ownKeyWatch: ClientCall | undefined = undefined;
   private localPlace: LocalPlace | undefined = undefined;
+  /** Of the key's deletion, once `leave` has called back. */
+  removalStatus: GrpcStatus | undefined = undefined;
   private isRemoved = false;
   /** In-process: the mod revision of this call's last write of the key, or 0. */
   private ownedRevision = 0;
@@ -217,7 +219,8 @@ export class PlaceInLine {
   private remove(): void {
     if (this.isWriting) return;
     const { port, key, revision, ownedRevision } = this;
-    const done = (): void => {
+    const done = (status: GrpcStatus = OK): void => {
+      this.removalStatus = status;
       this.isRemoved = true;
       this.onRemoved?.();
     };

@@ -14,6 +14,7 @@ import {
   encodeLeaseKeepAliveRequest,
   type LeaseKeepAliveResponse,
 } from '../../wire/gen/etcdserverpb.js';
+import { isAccessLoss, warnOfAccessLoss } from '../calls/access-loss.js';
 import { type CallPort, decodeFor, type Tried } from '../calls/call-port.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
 import { backoffMs, isTransient } from '../calls/transient.js';
@@ -64,6 +65,10 @@ export class Renewal {
   private readonly attempts = new Set<Attempt>();
   private readonly tried: Tried = new Set();
   private failures = 0;
+  /** The owner was allowed to grant or renew the lease, so a denial may be temporary. */
+  private readonly hadAccess: boolean;
+  /** Since the last renewal. */
+  private denial: GrpcStatus | undefined = undefined;
   isStopped = false;
   private timer: TimerHandle | undefined = undefined;
 
@@ -83,6 +88,7 @@ export class Renewal {
     this.events = events;
     this.ttlUs = lease.ttlSeconds * 1_000_000;
     const isKnown = lease.ttlSeconds > 0;
+    this.hadAccess = isKnown;
     this.safeUntilUs = isKnown ? lease.grantedUs + this.ttlUs : Number.POSITIVE_INFINITY;
     // Open before it is needed: so a connection that is closed for good is noticed at once.
     this.open();
@@ -92,7 +98,7 @@ export class Renewal {
 
   /** Does not wait for the timer, which is late after a blocked event loop. */
   checkExpiry(): void {
-    if (!this.isStopped && this.nowUs >= this.safeUntilUs) this.lose(NOT_RENEWED);
+    if (!this.isStopped && this.nowUs >= this.safeUntilUs) this.lose(this.denial ?? NOT_RENEWED);
   }
 
   stop(): void {
@@ -169,6 +175,7 @@ export class Renewal {
     attempt.sentUs = undefined;
     for (const other of this.attempts) if (other !== attempt) this.drop(other);
     this.failures = 0;
+    this.denial = undefined;
     this.ttlUs = response.ttl * 1_000_000;
     this.safeUntilUs = sentUs + this.ttlUs;
     this.arrange(sentUs + this.ttlUs / 3 - this.nowUs);
@@ -176,7 +183,13 @@ export class Renewal {
   }
 
   private onEnd(status: GrpcStatus): void {
-    if (isTransient(this.port, status) || this.port.renewsToken(status)) {
+    const mayRetry = isTransient(this.port, status) || this.port.renewsToken(status);
+    const isDenied = !mayRetry && this.hadAccess && isAccessLoss(status);
+    if (isDenied) {
+      this.denial = status;
+      warnOfAccessLoss('a session', status);
+    }
+    if (mayRetry || isDenied) {
       this.arrange(Math.min(backoffMs(this.failures++) * 1000, this.hedgeUs));
     } else this.lose(status);
   }

@@ -135,16 +135,36 @@ scenario(
     const { root, a, tenant } = await setUp(cluster, admin);
     const app = connect(cluster, 'app');
     const [moved, ...others] = await Promise.all([app, root, a].map((one) => one.cache('k')));
+    await root.kv.put('k', 'shared');
     await moved.sync();
+    const watch = app.watch('k');
+    await watch.begun;
     await root.users.revokeRole('app', 'root');
     await cluster.sleep(2000);
     assert.equal(moved.signal.aborted, false);
     await tenant.tenantAddUser({ name: 'a', user: 'app' });
     await cluster.sleep(1100);
-    assert.equal(moved.signal.reason?.code, DENIED.code);
+    await assert.rejects(watch[Symbol.asyncIterator]().next(), DENIED);
+    await moved.sync();
+    assert.equal(moved.size, 0);
     assert.ok(others.every(({ signal }) => !signal.aborted));
     const next = await openWatch(app, 'k');
     await a.kv.put('k', 'v');
     assert.equal(await next(), 'v');
+  },
+);
+
+scenario(
+  "a cache from before auth enable moves to its tenant's keys",
+  1,
+  async (cluster, admin) => {
+    await admin.kv.put('k', 'shared');
+    const cache = await connect(cluster, 'a').cache('k');
+    const { a } = await setUp(cluster, admin);
+    await cluster.sleep(2000);
+    assert.equal(cache.size, 0);
+    await a.kv.put('k', 'own');
+    await cluster.sleep(100);
+    assert.equal(cache.get('k').text, 'own');
   },
 );
