@@ -367,10 +367,12 @@ class Simulation {
   private newAdministrator(pauseMsMax: number): Administrator {
     const { world, accounts, workload } = this;
     const prng = world.streams.workload.stream('administrator');
+    const compactor = accounts.asRoot(this.port('compactor'));
     return new Administrator({
       ...{ world, prng, accounts, pauseMsMax },
       port: accounts.asRoot(this.port('administrator')),
       span: () => workload.someKeys(prng),
+      compact: () => workload.compact(compactor, () => undefined),
       rush: (durationUs) => workload.rush(durationUs),
       trace: (line) => this.print?.(line),
     });

@@ -53,7 +53,7 @@ export const ACCESS_BUGS: readonly Bug[] = [
         replace: 'if (refusal === undefined || watcher.authRevision > 0) {',
       },
     ],
-    says: /^u\d receives events without access/,
+    says: /^u\d receives (events|progress) without access/,
   },
   {
     name: 'a watcher misses a removal in a snapshot',
@@ -77,7 +77,34 @@ export const ACCESS_BUGS: readonly Bug[] = [
         replace: 'review(): void {\nif (this.firstAuth !== this.server.state.auth) return;',
       },
     ],
-    says: /^\w+ receives events without access/,
+    says: /^\w+ receives (events|progress) without access/,
+  },
+  {
+    name: 'a paused watcher that skips a compaction',
+    mistake: 'after a new grant, it continues from the oldest revision that is left',
+    simulation: 'cluster',
+    edits: [
+      {
+        file: 'src/api/grpc/watch-access.ts',
+        find: 'this.stream.resume(this.parked.splice(0));',
+        replace:
+          'for (const one of this.parked) one.next = Math.max(one.next, this.server.state.store.compactRevision);\nthis.stream.resume(this.parked.splice(0));',
+      },
+    ],
+    says: /^watcher \d: (behind .* came|progress .* without)/,
+  },
+  {
+    name: 'a paused watcher that gets progress',
+    mistake: 'only events need the permission',
+    simulation: 'cluster',
+    edits: [
+      {
+        file: 'src/api/grpc/watch.ts',
+        find: 'isUpToDate = this.server.watch.isUpToDate(watcher) && this.access.allows(watcher);',
+        replace: 'isUpToDate = this.server.watch.isUpToDate(watcher);',
+      },
+    ],
+    says: /^u\d receives progress without access/,
   },
   {
     name: 'a login with a password that was changed meanwhile',

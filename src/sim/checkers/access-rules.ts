@@ -7,7 +7,7 @@
 //              had it is not refused
 //   events     leave a member only for a user that has the permission and the password of its login,
 //              whether the member applied a removal or received it in a snapshot; only a watcher
-//              without the permission is cancelled
+//              without the permission is cancelled, and it gets no progress
 //   logins     succeed with the password of that moment, and with no other one; a token ends with
 //              its password, its user, and when authentication is turned off
 //   databases  hold the users, roles and alarms of their entry at each start
@@ -182,12 +182,19 @@ export class AccessRules {
     const { auth, index } = this.at(view.appliedIndex());
     const login = this.logins.get(call.token ?? '');
     const { username = 'nobody', index: loginIndex = 0 } = login ?? {};
-    const hasPassword = loginIndex >= (auth.users.get(username)?.sinceIndex ?? 0);
+    const hasPassword =
+      auth.users.get(username)?.hash === this.at(loginIndex).auth.users.get(username)?.hash;
     const needs = keyNeeds(KEY_METHODS[call.path](call.bytes));
     const mayRead = !auth.isEnabled || (hasPassword && hasRights(auth, username, needs));
-    const { events, cancelReason } = decodeWatchResponse(message);
+    const { events, canceled, cancelReason } = decodeWatchResponse(message);
     if (!mayRead && events.length > 0)
       violation(`${username} receives events without access after entry ${index}`);
+    // A client that has to log in again first learns the revision from which it resumes.
+    const isLoggedIn = (): boolean =>
+      hasPassword &&
+      this.between(call.arrivedIndex, this.at(index)).every((one) => one.auth.isEnabled);
+    if (!mayRead && !canceled && isLoggedIn())
+      violation(`${username} receives progress without access after entry ${index}`);
     if (mayRead && cancelReason !== '')
       violation(
         `${username} has access after entry ${index}, and loses a watcher: ${cancelReason}`,

@@ -370,10 +370,12 @@ class ClusterSimulation {
   private newAdministrator(pauseMsMax: number): Administrator {
     const { world, accounts, workload, trace } = this;
     const prng = world.streams.workload.stream('administrator');
+    const compactor = accounts.asRoot(this.roamingClient('compactor'));
     return new Administrator({
       ...{ world, prng, accounts, pauseMsMax, trace },
       port: accounts.asRoot(this.roamingClient('administrator')),
       span: () => workload.someKeys(prng),
+      compact: () => workload.compact(compactor, () => undefined),
       rush: (durationUs) => workload.rush(durationUs),
     });
   }

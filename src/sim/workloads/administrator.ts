@@ -38,6 +38,8 @@ export interface AdministratorOptions {
   readonly pauseMsMax: number;
   /** Clients ask without pause. */
   readonly rush: (durationUs: number) => void;
+  /** Compacts the whole history, without waiting for the result. */
+  readonly compact: () => void;
   readonly trace: (line: string) => void;
 }
 
@@ -45,11 +47,15 @@ interface Step {
   readonly method: string;
   readonly bytes: Uint8Array;
   readonly line: string;
+  /** The pause before it, and whether a compaction comes in the middle of that. */
+  readonly delay?: { readonly durationMs: number; readonly compacts: boolean };
 }
 
 const ROLES = ['r1', 'r2', 'r3'] as const;
 const PAUSE_MS_MIN = 200;
 const STEP_PAUSE_MS_MAX = 40;
+/** Most suspensions end while the user's watchers are paused, and some after their streams. */
+const SUSPENSIONS_MS = [300, 1000, 1000, 3000, 3000, 12_000] as const;
 const TIMEOUT_MS = 4000;
 const RUSH_US_MAX = 8000;
 const EVERYTHING = { key: '\0', rangeEnd: '\0' };
@@ -73,7 +79,9 @@ export class Administrator {
       [3, () => this.revokeGrant()],
       [3, () => [userGrantRole(this.user().name, this.role())]],
       [2, () => [userRevokeRole(this.user().name, this.role())]],
+      [2, () => this.suspend(this.user())],
       [2, () => [this.changePassword(this.user())]],
+      [1, () => [this.repeatPassword(this.user())]],
       [1, () => this.replaceUser(this.user())],
       [1, () => this.replaceRole(this.role())],
       [1, () => [DISABLE, ENABLE]],
@@ -95,7 +103,13 @@ export class Administrator {
     const { world, prng, pauseMsMax } = this.options;
     const isBusy = this.steps.length > 0;
     const pauseMs = isBusy ? prng.below(STEP_PAUSE_MS_MAX) : prng.between(PAUSE_MS_MIN, pauseMsMax);
-    world.after(pauseMs * 1000 + 1, () => this.work());
+    const { durationMs = pauseMs, compacts = false } = this.steps[0]?.delay ?? {};
+    if (compacts) world.after(durationMs * 500, () => this.compact());
+    world.after(durationMs * 1000 + 1, () => this.work());
+  }
+
+  private compact(): void {
+    if (!this.isCalm) this.options.compact();
   }
 
   private work(): void {
@@ -173,9 +187,21 @@ export class Administrator {
     return [{ method: 'RoleRevokePermission', bytes, line }];
   }
 
-  private changePassword(user: Account): Step {
+  /** Takes all roles from a user, and grants them after a while. */
+  private suspend({ name }: Account): Step[] {
+    const { prng } = this.options;
+    const durationMs = SUSPENSIONS_MS[prng.below(SUSPENSIONS_MS.length)];
+    const [first, ...others] = ROLES.map((role) => userGrantRole(name, role));
+    const delayed = { ...first, delay: { durationMs, compacts: prng.chance(1, 2) } };
+    return [...ROLES.map((role) => userRevokeRole(name, role)), delayed, ...others];
+  }
+
+  private repeatPassword(user: Account): Step {
+    return this.changePassword(user, user.passwords.at(-1));
+  }
+
+  private changePassword(user: Account, password = this.newPassword(user)): Step {
     const { name } = user;
-    const password = this.newPassword(user);
     const request = newAuthUserChangePasswordRequest({ name, password });
     return {
       method: 'UserChangePassword',
