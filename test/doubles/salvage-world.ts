@@ -63,7 +63,11 @@ export function segmentOf(records, spareBytes = 1024, crc = 0) {
     if (typeof record === 'function') record(encoder);
     else if ('commit' in record) encoder.state({ term: 1, vote: 1n, ...record });
     else if ('snapshot' in record)
-      encoder.snapshot({ index: record.snapshot, term: record.term ?? 1 });
+      encoder.snapshot({
+        index: record.snapshot,
+        term: record.term ?? 1,
+        confState: record.confState,
+      });
     else encoder.entry(record);
   }
   return Buffer.concat([encoder.bytes.subarray(0, encoder.end), Buffer.alloc(spareBytes)]);

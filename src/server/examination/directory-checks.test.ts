@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { changeOf } from '../../../test/doubles/older-log.js';
+import { changeOf, confStateOf, snapshotFileOf } from '../../../test/doubles/older-log.js';
 import { RepairWorld } from '../../../test/doubles/repair-world.js';
 import {
   entriesOf,
@@ -11,7 +11,7 @@ import {
   segmentOf,
   segmentPath,
 } from '../../../test/doubles/salvage-world.js';
-import { inspectDataDir } from '../../storage/datadir.js';
+import { inspectDataDir, snapFileName } from '../../storage/datadir.js';
 import { replayWal } from '../../storage/wal/wal-replay.js';
 import {
   checkDatabase,
@@ -125,4 +125,30 @@ test('the cluster version selects the guards on the log', () => {
     [{ afterReplay: (world) => world.write(segmentPath(), Buffer.alloc(999, 1)) }, /\.wal/],
   ])
     assert.match(logOutcome(state), expected);
+});
+
+test('at version 3.7, only an unused restore by etcdctl 3.4 has its members compared', () => {
+  for (const [{ members = 'b', term = 1, applied = 1, confState }, isRefused] of [
+    [{}, true],
+    [{ members: 'a' }, false],
+    [{ term: 2 }, false],
+    [{ applied: 2 }, false],
+    [{ confState: confStateOf('b') }, false],
+  ]) {
+    const world = new RepairWorld();
+    const snapshot = { index: 1, term, confState };
+    world.write(
+      `${PATHS.snapDir}/${snapFileName(snapshot)}`,
+      snapshotFileOf({ index: 1, members }),
+    );
+    world.write(
+      segmentPath(),
+      segmentOf([{ snapshot: 0, term: 0 }, changeOf(1, '+b'), { commit: 1 }]),
+    );
+    const opened = openedWith(world, applied, VOTER, ['cluster', 'clusterVersion', '3.7.0']);
+    const replay = replayWal(world.disk, { directory: PATHS.walDir, logger: world.log });
+    const result = checkLog(world.ports, opened, { ...replay, snapshot });
+    if (isRefused) assert.match(result, /etcdutl snapshot restore/);
+    else assert.deepEqual(result.entries, []);
+  }
 });

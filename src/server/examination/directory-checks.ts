@@ -25,7 +25,12 @@ import {
   checkRevisions,
 } from './boot-checks.js';
 import type { Finding } from './findings.js';
-import { type CheckContext, checkEtcd35, checkEtcd36 } from './older-release.js';
+import {
+  type CheckContext,
+  checkEtcd35,
+  checkEtcd36,
+  isUnusedRestoreBy34,
+} from './older-release.js';
 import type { SwapRecord } from './swap-record.js';
 import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
@@ -134,12 +139,9 @@ export function checkLog(
   const invalid = checkEntries({ ...replay, entries }, consistentIndex);
   if (invalid !== undefined) return invalid;
   if (opened !== undefined && isAtLeast36(version)) {
-    return (
-      (isOlder && checkEtcd36(context, opened.backend, replay, entries)) || {
-        v2Store: undefined,
-        entries,
-      }
-    );
+    const mayDiffer = isOlder || isUnusedRestoreBy34(opened.backend, replay);
+    const refusal = mayDiffer ? checkEtcd36(context, opened.backend, replay, entries) : undefined;
+    return refusal ?? { v2Store: undefined, entries };
   }
   const v2Store = checkEtcd35(context, opened, replay, entries);
   return typeof v2Store === 'string' ? v2Store : { v2Store, entries };

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { confStateOf } from '../../../test/doubles/older-log.js';
 import { databaseOf, ENTRIES, RepairWorld } from '../../../test/doubles/repair-world.js';
 import { PATHS, segmentOf, segmentPath } from '../../../test/doubles/salvage-world.js';
 import { loggerTo } from '../../base/log.js';
@@ -26,7 +27,10 @@ const RECEIVED = `${PATHS.snapDir}/${snapDbName(5)}`;
 const SNAP = `${PATHS.snapDir}/${snapFileName({ term: 1, index: 5 })}`;
 const VERDICT = `${PATHS.memberDir}/start-refused`;
 const walOf = (...records) => segmentOf([{ snapshot: 0, term: 0 }, ...records, { commit: 5 }]);
-const SNAPSHOTTED = { [WAL]: walOf(...ENTRIES, { snapshot: 5 }), [SNAP]: '' };
+const SNAPSHOTTED = {
+  [WAL]: walOf(...ENTRIES, { snapshot: 5, confState: confStateOf('a') }),
+  [SNAP]: '',
+};
 const DATABASE_VERDICT = { [VERDICT]: 'damaged database: page 4' };
 
 const textOf = ({ kind, part }) => (part ? `${kind} ${part}` : kind);

@@ -104,7 +104,9 @@ test('etcd 3.6: the database must have the roles that the log has recorded', () 
     ['abc', ['-c'], 'abc', /^member c is a voter in the database but absent/],
     ['ab', [], 'abc', /until the member has caught up$/, { applied: 11 }],
     [undefined, [], 'abc', same],
-    [undefined, [], 'ab', /^member c is absent in the database/],
+    [undefined, [], 'ab', /^member c is absent in the database.*`etcdutl snapshot restore`$/],
+    [undefined, ['-c'], 'abc', /member promote`$/],
+    ['abc', [], 'ab', /member promote`$/],
     [undefined, [], 'abc', /the file is missing/, { file: '' }],
   ]) {
     const confState = start && confStateOf(start);

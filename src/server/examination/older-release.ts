@@ -82,11 +82,19 @@ export function checkEtcd36(
   const recorded = { voters: [...voters], learners: [...learners] };
   const difference = roleDifference(stored, 'the database', recorded);
   if (difference === undefined) return undefined;
+  if (isUnusedRestoreBy34(backend, replay))
+    return `${difference}; etcdctl 3.4 restored this directory and left the old members in its database, so restore the snapshot again with \`etcdutl snapshot restore\``;
   const remedy =
     backend.consistentIndex() > lastIndex
       ? 'until the member has caught up'
       : 'and correct `etcdctl member list` with `member remove` or `member promote`';
   return `${difference}; run the latest etcd 3.6 patch release on this directory ${remedy}`;
+}
+
+/** Only a restore takes a snapshot in term 1, and since 3.5 its WAL record has a ConfState. */
+export function isUnusedRestoreBy34(backend: Backend, { snapshot }: WalReplay): boolean {
+  const { term, index, confState } = snapshot;
+  return term === 1 && confState === undefined && backend.consistentIndex() === index;
 }
 
 function loadV2Store(
