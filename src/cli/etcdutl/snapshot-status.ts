@@ -10,7 +10,7 @@ import { Progress } from '../command/progress.js';
 import type { Call } from './call.js';
 import { assertExists, newHost, openForReading } from './database-file.js';
 import { type DatabaseStatus, databaseStatus } from './database-status.js';
-import { packingOf, unpackAdvice } from './packed/packing.js';
+import { openIfPacked } from './packed/packed-snapshot.js';
 import { WatchedFile } from './watched-file.js';
 import { type Fact, printerOf } from './record.js';
 
@@ -19,11 +19,9 @@ export async function status(call: Call): Promise<void> {
   const host = newHost();
   assertExists(host, path);
   const print = printerOf(call);
-  const file = await openForReading(call, host, path);
+  const file = (await openIfPacked(host, path)) ?? (await openForReading(call, host, path));
   const progress = new Progress(`checking ${path}`);
   try {
-    const packing = packingOf(file);
-    if (packing) throw new Failure(ExitCode.error, `${path}: ${unpackAdvice(packing)}`);
     print(factsOf(databaseStatus(new WatchedFile(file, progress))));
     const complaint = checksumComplaint(new WatchedFile(file, progress), host.crypto);
     if (complaint !== undefined) throw new Failure(ExitCode.error, complaint);

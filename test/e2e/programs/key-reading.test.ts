@@ -158,7 +158,7 @@ test('reading keys from a shell', async (t) => {
     flipped[flipped.indexOf('c'.repeat(9000)) + 5000] ^= 1;
     for (const [bytes, message] of [
       ['', /is not an etcd snapshot/],
-      [gzipSync(whole), /unpack it first/],
+      [gzipSync('text'), /is not an etcd snapshot/],
       [whole.subarray(0, 1_000_000), /file is truncated/],
       [Buffer.from(whole).fill(0, 8192), /is corrupt: page \d+/],
     ]) {

@@ -1,4 +1,4 @@
-// `snapshot restore` and `recover` on packed snapshots. src/cli/etcdutl/packed tests the formats.
+// The commands that read packed snapshots. src/cli/etcdutl/packed tests the formats.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -24,8 +24,8 @@ test('packed snapshots', async (t) => {
     assert.equal(status, 0, stderr);
     return stdout;
   };
-  const assertFails = (line, message) => {
-    const { status, stderr } = run(line);
+  const assertFails = (line, message, temporary) => {
+    const { status, stderr } = run(line, temporary);
     assert.match(stderr, message);
     assert.equal(status, 1);
   };
@@ -73,7 +73,27 @@ test('packed snapshots', async (t) => {
     assert.match(output('etcdutl recover whole', cwd), /revision:? +2\b/);
   });
 
-  await t.test('snapshot status names the packing', () => {
-    assertFails('etcdutl snapshot status whole', /packed with gzip/);
+  for (const line of [
+    'etcdutl snapshot status FILE',
+    'etcdctl snapshot status FILE',
+    'etcdutl hashkv FILE',
+    'etcdutl get FILE key',
+    'etcdutl ls FILE',
+    'etcdutl du FILE',
+  ]) {
+    await t.test(`${line} reads what restore reads, and leaves no file`, () => {
+      const on = (file) => line.replace('FILE', file);
+      const before = readdirSync(cwd);
+      assert.equal(output(on('whole'), cwd), output(on('s.db')));
+      assertFails(on('cut'), /cut: the gzip file is truncated or damaged/, cwd);
+      assertFails(on('other'), /other: it is packed with zlib, so unpack it first/, cwd);
+      assertFails(on('whole'), /whole: cannot unpack it into TMPDIR/);
+      assert.deepEqual(readdirSync(cwd), before);
+    });
+  }
+
+  await t.test('the checksum inside a packed snapshot is verified', () => {
+    assertFails('etcdutl snapshot status changed', /expected sha256/, cwd);
+    assertFails('etcdutl get changed key', /changed is damaged/, cwd);
   });
 });

@@ -17,7 +17,7 @@ import { Progress } from '../../command/progress.js';
 import type { KeyCall } from '../../keys/key-call.js';
 import type { Call } from '../call.js';
 import { assertExists, diskWords, newHost, openForReading } from '../database-file.js';
-import { packingOf, unpackAdvice } from '../packed/packing.js';
+import { openIfPacked } from '../packed/packed-snapshot.js';
 import { WatchedFile } from '../watched-file.js';
 import { lagWarning } from './wal-lag.js';
 
@@ -68,6 +68,8 @@ function memberPathsOf(path: string): DataDirPaths | undefined {
 
 /** No member runs on a saved snapshot, so several commands may read one at once. */
 async function openFile(call: Call, host: Host, path: string): Promise<DiskFile> {
+  const unpacked = await openIfPacked(host, path);
+  if (unpacked !== undefined) return unpacked;
   if (hasChecksum(host.disk.stat(path)?.sizeBytes ?? 0))
     return host.disk.open(path, { mode: 'read' });
   return openForReading(call, host, path).catch((error: unknown) => {
@@ -125,10 +127,7 @@ function open(source: Source): Promise<Opened> {
 }
 
 function notADatabase(file: DiskFile): Failure {
-  const packing = packingOf(file);
-  const advice = packing
-    ? unpackAdvice(packing)
-    : 'name a file from etcdctl snapshot save, or a data directory';
+  const advice = 'name a file from etcdctl snapshot save, or a data directory';
   return failure(`${file.path} is not an etcd snapshot or database; ${advice}`);
 }
 

@@ -1,4 +1,4 @@
-// Where `snapshot restore` and `recover` unpack a snapshot: on the volume of the new data directory.
+// Where a snapshot is unpacked: on the volume of the new data directory, or in TMPDIR if there is none.
 
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -6,6 +6,7 @@ import { type Disk, DiskError, type DiskFile, type Host } from '../../../host/ho
 import { BackupError } from '../../../host/object-store.js';
 import type { OnProgress } from '../../../restore/salvage/damage.js';
 import { removeChecksum } from '../../../server/snapshots/snapshot-copy.js';
+import { ExitCode, Failure } from '../../command/failure.js';
 import { systemWords } from '../../command/go-text.js';
 import { Progress } from '../../command/progress.js';
 import { packingOf } from './packing.js';
@@ -67,6 +68,23 @@ export async function openUnpacked(
     throw new BackupError(
       `cannot unpack it into ${place}: ${systemWords(error.code, error.message)}`,
     );
+  }
+}
+
+/** `openUnpacked` for a command that only reads. No member runs on a packed file, so it takes no lock. */
+export async function openIfPacked(host: Host, path: string): Promise<DiskFile | undefined> {
+  if (host.disk.stat(path)?.kind !== 'file') return undefined;
+  const from = host.disk.open(path, { mode: 'read' });
+  const shown = new Progress(`unpacking ${path}`);
+  const progress: OnProgress = (_step, done, total = 0) => shown.report(done, total);
+  try {
+    return await openUnpacked(host, from, { dataDir: '', progress });
+  } catch (error) {
+    if (!(error instanceof BackupError)) throw error;
+    throw new Failure(ExitCode.error, `${path}: ${error.message}`);
+  } finally {
+    shown.end();
+    from.close();
   }
 }
 
