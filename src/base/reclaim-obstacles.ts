@@ -1,5 +1,9 @@
 // Why --auto-reclaim cannot free enough space, for the member's log and for doctor.
 
+/** The next step in every message about a full volume. */
+export const FREE_DISK_SPACE =
+  'enlarge the volume or move unused files off it (in the data directory, only member/replaced-* from a recovery or a join)';
+
 export const RECLAIM_OBSTACLES = {
   'live-data': {
     cause: 'the pages of the current keys take over 80% of the quota',
@@ -12,7 +16,7 @@ export const RECLAIM_OBSTACLES = {
   },
   'disk-full': {
     cause: 'the disk has no space for a defragmentation',
-    remedy: 'It needs 1.2 times the data plus 128 MB. Free disk space, or enlarge the volume.',
+    remedy: `It needs 1.2 times the data plus 128 MB, so ${FREE_DISK_SPACE}.`,
   },
   'write-rate': {
     cause: 'writes arrive faster than history can be discarded, and are delayed',

@@ -1,5 +1,6 @@
 // What to do about wrong flags, a full disk or an error of the discovery service. Most of the errors are Go etcd's, byte for byte.
 
+import { FREE_DISK_SPACE } from '../../base/reclaim-obstacles.js';
 import { retentionAdvice } from '../../config/value-advice.js';
 
 const HINTS: readonly (readonly [RegExp, string])[] = [
@@ -21,7 +22,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /\bENOSPC\b/,
-    'no space left on device: free some outside the data directory, and start the member again; see "The disk is full" in docs/operating/DISASTER_RECOVERY.md',
+    `no space left on device: ${FREE_DISK_SPACE}, and start the member again; see "The disk is full" in docs/operating/DISASTER_RECOVERY.md`,
   ],
 ];
 

@@ -1,6 +1,7 @@
 // Downloads a base snapshot into a temporary file, and applies the segments after it, in steps that are
 // short enough for a serving member. It holds one database at a time.
 
+import { FREE_DISK_SPACE } from '../../base/reclaim-obstacles.js';
 import { assert } from '../../base/assert.js';
 import { concatBytes } from '../../base/bytes.js';
 import { BATCH_BYTES_MAX } from '../../base/limits.js';
@@ -127,7 +128,7 @@ export class ScratchDatabase {
     if (freeBytes >= sizeBytes + reservedBytes) return undefined;
     const needed = sizeText(sizeBytes + reservedBytes);
     return new BackupError(
-      `a temporary copy of the database needs ${needed} in ${parentOf(path)}, but only ${sizeText(freeBytes)} is available; free some disk space`,
+      `a temporary copy of the database needs ${needed} in ${parentOf(path)}, but only ${sizeText(freeBytes)} is available; ${FREE_DISK_SPACE}`,
     );
   }
 

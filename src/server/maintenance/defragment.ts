@@ -5,6 +5,7 @@
 // asked by then: pages that were freed before a request are given back by its answer. Source: etcd
 // server/storage/backend (defrag), server/storage/storage.go (maybeDefragBackend).
 
+import { FREE_DISK_SPACE } from '../../base/reclaim-obstacles.js';
 import type { Logger } from '../../base/log.js';
 import { databaseSizes, durationText, sizeText } from '../../base/quantities.js';
 import type { Host } from '../../host/host.js';
@@ -159,7 +160,7 @@ export class Defragmentations {
     const neededBytes = copyBytes + DISK_WAL_SEGMENTS * options.walSegmentBytes;
     const freeBytes = host.disk.freeBytes(this.dbPath);
     if (freeBytes >= neededBytes) return undefined;
-    return `not enough disk space: ${neededBytes} bytes are needed, ${freeBytes} are free`;
+    return `not enough disk space: ${neededBytes} bytes are needed, ${freeBytes} are free; ${FREE_DISK_SPACE}`;
   }
 
   private next(): void {

@@ -8,6 +8,7 @@
 // Nothing changes before every precondition is checked. A fetched database may be ahead of the log, as Go
 // etcd's can be: the entries that it has are skipped. After a crash, the next boot finds damage again.
 
+import { FREE_DISK_SPACE } from '../../base/reclaim-obstacles.js';
 import { assert } from '../../base/assert.js';
 import { hex } from '../../base/units.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
@@ -183,7 +184,7 @@ export class Repair {
     if (disk.stat(this.fetchedPath) !== undefined) disk.removeNow(this.fetchedPath);
     const hasNewWal = this.part === 'log';
     const problem = spaceProblem(disk, paths, { databaseBytes, walBytes, hasNewWal });
-    if (problem !== undefined) return problem;
+    if (problem !== undefined) return `${problem}; ${FREE_DISK_SPACE}`;
     for (const path of [paths.snapDir, paths.memberDir, ...(hasNewWal ? [paths.walDir] : [])])
       if (disk.stat(path)) probeWritable(disk, path);
     return undefined;

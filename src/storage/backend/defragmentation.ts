@@ -13,6 +13,7 @@
 // which file the next start would find.
 // Source: etcd server/storage/backend (defrag), which stops everything meanwhile.
 
+import { FREE_DISK_SPACE } from '../../base/reclaim-obstacles.js';
 import { DEFRAGMENT_LAST_BYTES, DEFRAGMENT_ROUNDS_MAX } from '../../base/limits.js';
 import { DiskError, type DiskFile, type Job } from '../../host/host.js';
 import type { BackendHost, DefragmentationPlace } from './backend.js';
@@ -75,7 +76,9 @@ export class Defragmentation {
       const neededBytes = present.sizeInUseBytes();
       const freeBytes = disk.freeBytes(place.path);
       if (freeBytes < neededBytes) {
-        this.end(`no space left: ${neededBytes} bytes are needed, ${freeBytes} are free`);
+        this.end(
+          `no space left: ${neededBytes} bytes are needed, ${freeBytes} are free; ${FREE_DISK_SPACE}`,
+        );
         return;
       }
       if (disk.create === undefined) this.initialize('create-new');

@@ -46,7 +46,8 @@ async function assertStopped(server: MemberProcess, words: RegExp): Promise<void
   assert.equal(fatal.length, 1, fatal.join('\n'));
   assert.equal(lines.at(-1), fatal[0], lines.slice(-3).join('\n'));
   assert.match((JSON.parse(fatal[0] ?? '{}') as { error: string }).error, words);
-  if (words.source.includes('ENOSPC')) assert.match(fatal[0], /no space left on device/);
+  if (words.source.includes('ENOSPC'))
+    assert.match(fatal[0], /no space left on device.*member\/replaced-\*/);
 }
 
 async function assertNothingLost(server: MemberProcess, writers: Writers): Promise<void> {

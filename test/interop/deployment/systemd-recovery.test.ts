@@ -115,4 +115,13 @@ test('recovery and replacement under systemd', { skip: skipWithoutSystemd() }, a
     assert.equal(files(), before);
     sh('timeout 90 systemctl start m3');
   });
+
+  await t.test('on a full volume, defrag names the old data, which can be moved', () => {
+    const advice = /move unused files .*member\/replaced-\*/;
+    sh('mount -o remount,size=$(($(du -sm /var/lib/m1 | cut -f1) + 1))m /var/lib/m1');
+    sh('cat /dev/zero > /var/lib/m1/other || true');
+    assert.throws(() => etcdctl(1, 'defrag'), advice);
+    sh('mv /var/lib/m1/member/replaced-* /root');
+    etcdctl(1, 'defrag');
+  });
 });
