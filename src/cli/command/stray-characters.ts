@@ -1,10 +1,14 @@
-// Detects characters that reach a flag or variable by accident: from a file with CRLF line ends, or
-// from `docker run --env-file`, which keeps quotes. They are legal in paths and names, so the value
-// is used as given.
+// Detects characters that reach a flag or variable by accident: from a file with CRLF line ends, from
+// `docker run --env-file`, which keeps quotes, or from systemd's EnvironmentFile, which keeps a comment
+// after a value. They are legal in paths and names, so the value is used as given.
+
+/** After a closing quote, systemd drops the space before a comment. `etcd#2` is a name. */
+const COMMENT = /(\s(#|\/\/)|\/\/\s|#(?!\d)|;).*/s;
 
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/\r/, 'contains a carriage return; save the file that sets it with LF line ends'],
   [/^["'“‘].*["'”’]$/s, 'includes literal quotes; remove them'],
+  [/\s[#;]|#\s/, 'includes a comment; move it to a line of its own'],
   [/^\s|\s$/, 'starts or ends with whitespace; remove it'],
   [/\ufffd/, 'is not valid UTF-8; save the file that sets it as UTF-8'],
 ];
@@ -16,5 +20,8 @@ export function strayWarning(name: string, value: string): string | undefined {
 }
 
 export function withoutStrayCharacters(value: string): string {
-  return value.trim().replace(/^["'“‘](.*)["'”’]$/s, '$1');
+  return value
+    .replace(COMMENT, '')
+    .trim()
+    .replace(/^["'“‘](.*)["'”’]$/s, '$1');
 }

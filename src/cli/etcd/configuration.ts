@@ -24,7 +24,7 @@ import { type TracingSettings, tracingSettings } from './tracing.js';
 import { privateTmpError, sandboxAdvice } from './unit-sandbox.js';
 import { help, USAGE, version } from './usage.js';
 import { ADVERTISE_MISSING, settingsComplaint, startComplaint } from '../../config/validation.js';
-import { strayWarning, withoutStrayCharacters } from '../command/stray-characters.js';
+import { strayWarning } from '../command/stray-characters.js';
 import { certsDirDefaults } from '../../config/certs-dir-settings.js';
 import { OPTIONS } from '../../config/options.js';
 import { type AuditSettings, auditSettings } from '../log/audit-file.js';
@@ -159,6 +159,7 @@ async function fromFile(
     }
   };
   return decide(around, early, new OptionReader(values, true), {
+    configPath: path,
     loaded,
     fromVariables: fromVariables.filter(decidesAboutData),
   });
@@ -182,6 +183,7 @@ async function loadYaml(): Promise<typeof import('./yaml-text.js')> {
 }
 
 interface Source {
+  readonly configPath?: string;
   /** Logs what was found in the configuration file. */
   readonly loaded?: (log: Logger) => void;
   readonly fromVariables?: readonly string[];
@@ -191,7 +193,7 @@ function decide(
   around: Surroundings,
   early: Logger,
   given: OptionReader,
-  { loaded, fromVariables = [] }: Source,
+  { configPath, loaded, fromVariables = [] }: Source,
 ): Configuration {
   const defaults = certsDirDefaults(given);
   if (typeof defaults === 'string') {
@@ -207,9 +209,9 @@ function decide(
     return refuse(around, early, words, hint);
   }
   for (const { name } of OPTIONS) warnOfStrayCharacters(early, name, read.text(name));
-  const missed = missedDataDirectory(around, read) ?? privateTmpError(read, around.environment);
-  if (missed !== undefined) return refuse(around, early, missed);
-  const directory = chooseDataDirectory(read, around.environment);
+  const temporary = privateTmpError(read, around.environment);
+  if (temporary !== undefined) return refuse(around, early, temporary);
+  const directory = chooseDataDirectory(read, around.environment, configPath);
   if (directory !== undefined && 'error' in directory)
     return refuse(around, early, directory.error);
   const logging = logSettings(read);
@@ -240,20 +242,6 @@ function decide(
 function warnOfStrayCharacters(log: Logger, option: string, value: string): void {
   const warning = strayWarning(`--${option} (${variableOf(option)})`, value);
   if (warning !== undefined) log.warn(warning, {});
-}
-
-/** An error if stray characters would start an empty store beside the member's data. */
-function missedDataDirectory(around: Surroundings, read: OptionReader): string | undefined {
-  const directory = (text: (name: 'data-dir' | 'name') => string): string =>
-    text('data-dir') || `${text('name')}.etcd`;
-  const given = directory((name) => read.text(name));
-  const meant = directory((name) => withoutStrayCharacters(read.text(name)));
-  const hasData = (path: string): boolean => {
-    const member = around.readFile(`${path}/member`);
-    return 'code' in member && member.code === 'EISDIR';
-  };
-  if (given === meant || hasData(given) || !hasData(meant)) return undefined;
-  return `data directory ${quote(given)} has no data, but ${quote(meant)} does; remove the stray characters from --data-dir or --name`;
 }
 
 function programSettings(read: OptionReader, fromVariables: readonly string[]): ProgramSettings {

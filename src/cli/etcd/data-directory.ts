@@ -9,12 +9,13 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { OptionReader } from '../../config/option-reader.js';
 import { quote } from '../command/go-text.js';
+import { withoutStrayCharacters } from '../command/stray-characters.js';
 
 const STANDARD_ROOT = '/var/lib/etcd';
 /** The default of the image, unit and chart of etcd-ts 0.2.0. */
 const OWN_DEFAULT = 'data';
-const CHOOSE = 'set --data-dir (ETCD_DATA_DIR) to the one to open';
-const SEE_REPLACE = 'see "Replace another etcd" in docs/deploying/SYSTEMD.md';
+const SEE_CHOICE = 'see "Data directory" in docs/deploying/SYSTEMD.md';
+const COPY_SETTINGS = 'put the earlier settings, including ETCD_DATA_DIR, into /etc/default/etcd';
 
 /** Undefined keeps the configured directory. */
 export type DataDirectoryChoice =
@@ -22,24 +23,42 @@ export type DataDirectoryChoice =
   | { readonly error: string }
   | undefined;
 
+/** The file at `configPath` overrides the flag and the variable. */
 export function chooseDataDirectory(
   read: OptionReader,
   environment: Readonly<Record<string, string | undefined>>,
+  configPath: string | undefined,
 ): DataDirectoryChoice {
   const root = environment.ETCDTS_DATA_ROOT;
   const name = `${read.text('name')}.etcd`;
   const given = read.text('data-dir');
+  const setting = configPath ? `data-dir in ${configPath}` : '--data-dir (ETCD_DATA_DIR)';
+  const advised = (
+    choice: DataDirectoryChoice,
+    step = `set ${setting} to this member's data directory`,
+  ) =>
+    choice && 'error' in choice ? { error: `${choice.error}; ${step}; ${SEE_CHOICE}` } : choice;
+  const meant =
+    withoutStrayCharacters(given) || `${withoutStrayCharacters(read.text('name'))}.etcd`;
+  if (!mayHoldData(given || name) && memberState(meant) === 'present') {
+    const step = `remove the comment or stray characters from ${given ? setting : "the member's name"}`;
+    return advised(emptyBeside(given || name, [meant]), step);
+  }
   if (root && environment.ETCDTS_REQUIRE_DATA_DIR === 'true')
-    return requireGiven(given, resolve(root));
-  if (given !== '') return checkGiven(resolve(given), resolve(root || STANDARD_ROOT), name);
-  return root ? search(resolve(root), name) : undefined;
+    return advised(
+      requireGiven(given, resolve(root)),
+      given || configPath ? undefined : COPY_SETTINGS,
+    );
+  if (given !== '')
+    return advised(checkGiven(resolve(given), resolve(root || STANDARD_ROOT), name));
+  return root ? advised(search(resolve(root), name)) : undefined;
 }
 
 function search(root: string, name: string): DataDirectoryChoice {
   // The defaults of Go etcd's images, etcd-ts 0.2.0, Debian's unit and etcd's own unit.
   const defaults = [name, `/${name}`, OWN_DEFAULT, 'default', '.'].map((one) => resolve(root, one));
   const found = [...new Set([resolve(name), ...defaults])].filter(mayHoldData);
-  if (found.length > 1) return { error: `found data in ${listOf(found)}; ${CHOOSE}` };
+  if (found.length > 1) return { error: `found data in ${listOf(found)}` };
   if (found[0] !== undefined) return { path: found[0] };
   // systemd starts a service in /.
   const path = resolve('.') === '/' && !existsSync(name) ? resolve(root, name) : resolve(name);
@@ -64,8 +83,7 @@ function requireGiven(given: string, root: string): DataDirectoryChoice {
     const problem =
       'etcd was installed on this machine before, and no data directory is configured';
     const data = found.length === 0 ? `no data in ${quote(root)}` : `data in ${listOf(found)}`;
-    const advice = 'put the earlier settings, including ETCD_DATA_DIR, into /etc/default/etcd';
-    return { error: `${problem}; found ${data}; ${advice}; ${SEE_REPLACE}` };
+    return { error: `${problem}; found ${data}` };
   }
   const path = resolve(given);
   if (mayHoldData(path)) return undefined;
@@ -77,9 +95,8 @@ function isNamedDefault(path: string): boolean {
 }
 
 function emptyBeside(path: string, others: readonly string[]): DataDirectoryChoice {
-  const problem = `data directory ${quote(path)} has no data, but there is data in ${listOf(others)}`;
-  const consent = `create the directory ${quote(join(path, 'member'))} as the server's user to start empty`;
-  return { error: `${problem}; ${CHOOSE}, or ${consent}` };
+  const error = `data directory ${quote(path)} has no data, but there is data in ${listOf(others)}`;
+  return { error };
 }
 
 /** A directory that this user cannot read counts, so that opening it reports the permission error. */

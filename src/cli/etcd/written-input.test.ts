@@ -55,7 +55,7 @@ test('encodings and line ends do not change the settings', async (t) => {
 
 test('stray characters cause a warning', async () => {
   for (const variable of ['ETCD_DATA_DIR', 'ETCD_WAL_DIR', 'ETCD_NAME', 'ETCD_CERT_FILE']) {
-    for (const value of ['x\r', '"x"', "'x'", 'x ', 'x']) {
+    for (const value of ['x\r', '"x"', "'x'", 'x ', 'x # a', 'x# a', 'x']) {
       const { lines } = await tell([], { [variable]: value });
       const hasWarned = lines.some((line) => line.includes(`(${variable})`));
       assert.equal(hasWarned, value !== 'x', `${variable}=${value}`);
@@ -66,11 +66,14 @@ test('stray characters cause a warning', async () => {
 test('stray characters do not start an empty store beside the data', async (t) => {
   const path = join(temporaryFolder(t, 'stray'), 'data');
   mkdirSync(join(path, 'member'), { recursive: true });
-  for (const value of [`${path}\r`, `"${path}"`, `'${path}'\r`]) {
+  for (const value of [`${path}\r`, `"${path}"`, `'${path}'\r`, `${path} #1`, `"${path}" # a\r`]) {
     const { exitCode, words } = await tell([], { ETCD_DATA_DIR: value });
     assert.equal(exitCode, 1);
-    assert.match(words, /has no data, but .* does/);
+    assert.match(words, /has no data, but there is data in .*; remove the comment or stray/);
   }
+  assert.match((await tell([`--data-dir=${path}#2`])).settings.member.dataDir, /#2$/);
+  mkdirSync(join(`${path}.etcd`, 'member'), { recursive: true });
+  assert.match((await tell([`--name=${path} # a`])).words, /from the member's name/);
   mkdirSync(join(`${path}\r`, 'member'), { recursive: true });
   assert.equal((await tell([`--data-dir=${path}\r`])).settings?.member.dataDir, `${path}\r`);
 });

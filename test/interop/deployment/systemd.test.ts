@@ -130,6 +130,62 @@ test('systemd', { skip: skipWithoutSystemd() }, async (t) => {
     assert.match(sh('etcdctl member list'), /from-args/);
   });
 
+  await t.test(
+    'DAEMON_ARGS is set, because newer releases of systemd log an unset variable',
+    () => {
+      reset();
+      start(OWN_UNIT);
+      sh('grep -zx DAEMON_ARGS= /proc/$(pgrep -x etcd)/environ');
+    },
+  );
+
+  await t.test('a comment after a value does not start an empty store', () => {
+    reset();
+    const [data, wal] = ['/var/lib/etcd/a', '/var/lib/etcd/wal'];
+    const startWith = (settings: string): void => {
+      write('/etc/default/etcd', settings);
+      start(OWN_UNIT);
+    };
+    startWith(`ETCD_DATA_DIR=${data}`);
+    put();
+    for (const settings of [
+      `ETCD_DATA_DIR=${data} # on the SSD`,
+      `ETCD_DATA_DIR=${data}/\t#on /dev/sdb`,
+      `ETCD_DATA_DIR="${data}" # on the SSD`,
+      `ETCD_DATA_DIR='${data}' #SSD`,
+      `ETCD_DATA_DIR=${data} ; on the SSD`,
+      `ETCD_DATA_DIR=${data} // on the SSD`,
+      `ETCD_DATA_DIR=${data};`,
+      `export ETCD_DATA_DIR=${data}`,
+      'ETCD_NAME=a # the first',
+    ]) {
+      assert.throws(() => startWith(settings), /has no data, but there is data in/, settings);
+      assert.equal(sh('ls /var/lib/etcd'), 'a');
+    }
+    sh(`mv ${data}/member/wal ${wal}`);
+    const both = `ETCD_DATA_DIR=${data}\nETCD_WAL_DIR=${wal}`;
+    assert.throws(() => startWith(`${both} # on the SSD`), /Job for etcd.service failed/);
+    assert.match(sh('cat /log'), /ETCD_WAL_DIR\) includes a comment/);
+    startWith(both);
+    assertHasKey();
+  });
+
+  await t.test('the refusal names a configuration file that overrides ETCD_DATA_DIR', () => {
+    reset();
+    write('/etc/default/etcd', 'ETCD_DATA_DIR=/var/lib/etcd/a');
+    start(OWN_UNIT);
+    put();
+    sh('echo ETCD_CONFIG_FILE=/etc/default/etcd.yml >> /etc/default/etcd');
+    write('/etc/default/etcd.yml', 'name: default');
+    const advice = /set data-dir in \/etc\/default\/etcd.yml to/;
+    assert.throws(() => start(OWN_UNIT), advice);
+    write(`${DROP_INS}/override.conf`, '[Service]\nEnvironment=ETCDTS_REQUIRE_DATA_DIR=true');
+    assert.throws(() => start(OWN_UNIT), advice);
+    write('/etc/default/etcd.yml', 'data-dir: /var/lib/etcd/a # on the SSD');
+    start(OWN_UNIT);
+    assertHasKey();
+  });
+
   await t.test('without perl and python3, the log names the drop-in that is needed', async () => {
     reset();
     sh(`${install} /var/lib/etcd; rm -f /usr/bin/perl /usr/bin/python3 /usr/local/bin/python3`);
