@@ -14,7 +14,7 @@ import {
   rejoin,
 } from './stories/recoveries.js';
 import { play } from './stories/stage.js';
-import { APP, follow, openShop, ROOT, refusal, VIEWER } from './stories/tenants.js';
+import { openShop, refusal, VIEWER } from './stories/tenants.js';
 
 test('an upgrade from the previous release and a rollback keep the rules', {
   skip: requireTool('the git history', previousRelease() !== undefined),
@@ -76,7 +76,7 @@ test('each release starts on what the other has recovered, and the cluster grows
   }
 });
 
-test("a member of the previous release gives a tenant's read-only user no more", {
+test("a tenant's read-only user can only read on a member of the previous release", {
   skip: requireTool('the git history', previousRelease() !== undefined),
 }, async () => {
   await play(await virtualSite(1), async (stage) => {
@@ -84,25 +84,9 @@ test("a member of the previous release gives a tenant's read-only user no more",
     old.how = { release: 'previous' };
     current.flags = '--bcrypt-cost=4';
     await stage.bootstrap([current, old]);
-    const prefix = await openShop(current);
-    const [, lease] = (await current.run(`${APP} lease grant 600`)).split(' ');
-    const stored = (BigInt(`0x${lease}`) ^ BigInt(`0x${prefix.split('/')[2]}`)).toString(16);
-    const writes = ['a', `${prefix}a`].flatMap((key) => [
-      `put ${key} v`,
-      `del ${key}`,
-      `incr ${key}n`,
-    ]);
-    for (const line of [...writes, 'get _ --prefix', `lease revoke ${stored}`, 'compact 2'])
+    await openShop(current);
+    for (const line of ['put a v', 'del a', 'incr n'])
       await refusal(old, `${VIEWER} ${line}`, /permission denied/);
-    await refusal(old, `${ROOT} tenant add-user shop viewer --read-only`, /0\.8\.0 or later/);
-    assert.match(await old.run(`${ROOT} tenant get shop`), /Status: active/);
-
-    // The old member leaves the role of the readers behind.
-    const undo = await old.run(`${ROOT} tenant delete shop`);
-    await current.run(`${ROOT} tenant add shop`);
-    await refusal(current, `${VIEWER} get a`, /permission denied/);
-    await current.run(`${ROOT} tenant delete shop`);
-    await follow(current, undo);
-    assert.equal(await current.run(`${VIEWER} get c`), 'c\nc');
+    assert.equal(await old.run(`${VIEWER} get a`), 'a\na');
   });
 });

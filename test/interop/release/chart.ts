@@ -13,7 +13,7 @@ import { Client } from '../../../src/client/client.js';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
-import { CHART, CHART_0_7_0 } from '../deployment/helm/helm.js';
+import { CHART, CHART_0_8_0 } from '../deployment/helm/helm.js';
 import { commandsOf } from '../deployment/helm/page-commands.js';
 
 type Shell = (commands: string) => Promise<string>;
@@ -24,7 +24,7 @@ const ROLLOUT = 'kubectl rollout status statefulset/db';
 const RECOVER = commandsOf('HELM.md', 'Recover from quorum loss');
 const CHECKS = {
   'the chart runs as a dependency': checkDependency,
-  'a release of 0.7.0 upgrades with no failed write': checkUpgrade,
+  'a release of 0.8.0 upgrades with no failed write': checkUpgrade,
   'a deleted volume heals with no further command': checkAutoReplace,
   'the cluster recovers from one volume, and then from a snapshot file': checkRecovery,
 };
@@ -85,7 +85,7 @@ async function checkDependency(sh: Shell): Promise<void> {
 }
 
 async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
-  await sh(`helm install db ${CHART_0_7_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
+  await sh(`helm install db ${CHART_0_8_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
   const endpoints = [0, 1, 2].map((n) => `db-${n}.db-members.${namespace}.svc.cluster.local:2379`);
   const client = new Client({ endpoints });
   const uids = async () => (await sh('kubectl get pods -o jsonpath={..metadata.uid}')).split(' ');

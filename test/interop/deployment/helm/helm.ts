@@ -11,6 +11,7 @@ export const CHART = join(ROOT, 'packaging/helm/etcd-ts');
 export const CHART_0_2_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.2.0.tgz');
 export const CHART_0_6_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.6.0.tgz');
 export const CHART_0_7_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.7.0.tgz');
+export const CHART_0_8_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.8.0.tgz');
 
 export const HELM = findCondaProgram('helm', 'kubernetes-helm=4.2.0');
 
