@@ -76,7 +76,7 @@ export async function openIfPacked(host: Host, path: string): Promise<DiskFile |
   if (host.disk.stat(path)?.kind !== 'file') return undefined;
   const from = host.disk.open(path, { mode: 'read' });
   const shown = new Progress(`unpacking ${path}`);
-  const progress: OnProgress = (_step, done, total = 0) => shown.report(done, total);
+  const progress: OnProgress = (_step, done = 0, total = 0) => shown.report(done, total);
   try {
     return await openUnpacked(host, from, { dataDir: '', progress });
   } catch (error) {
