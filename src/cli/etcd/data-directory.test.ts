@@ -1,7 +1,7 @@
 // Which data directory the server opens below the root that the image and the systemd unit set.
 
 import assert from 'node:assert/strict';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tell } from '../../../test/doubles/told-server.js';
@@ -32,6 +32,7 @@ const ROWS: readonly [data: string[], args: string[], expected: string | RegExp]
   [['.'], ['--data-dir=R/data'], beside('R/data', 'R')],
   [['data'], ['--data-dir=R/new'], 'R/new'],
   [['a.etcd'], ['--name=b', '--data-dir=R/b.etcd'], 'R/b.etcd'],
+  [['a'], ['--data-dir=R/a # b'], /^data directory "R\/a # b" has no data.* in "R\/a"; remove/],
   // Installing Debian's package starts a member there, which many setups then abandon.
   [['default'], ['--data-dir=R'], 'R'],
 ];
@@ -73,4 +74,16 @@ for (const row of [...ROWS, ...REQUIRED_ROWS]) {
 
 test('without a root, the default is that of Go etcd', async () => {
   assert.equal((await tell([])).settings?.member.dataDir, 'default.etcd');
+});
+
+test('a refusal names the configuration file, which overrides the variable', async (t) => {
+  const root = temporaryFolder(t, 'root');
+  const file = join(root, 'etcd.yml');
+  mkdirSync(join(root, 'a', 'member'), { recursive: true });
+  writeFileSync(file, 'name: b');
+  for (const required of ['true', 'false']) {
+    const variables = { ETCDTS_DATA_ROOT: root, ETCDTS_REQUIRE_DATA_DIR: required };
+    const { words } = await tell([`--config-file=${file}`], variables);
+    assert.ok(words.includes(`; set data-dir in ${file} to`), words);
+  }
 });
