@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isAtStoredAddress, peerUrlMismatch } from './own-peer-urls.js';
+import { movedUrls, peerUrlMismatch } from './own-peer-urls.js';
 
 const DEFAULT = 'http://localhost:2380';
 const A = 'http://10.0.0.1:2380';
@@ -32,7 +32,7 @@ test('the flags are compared with the stored peer URL', () => {
   ]) {
     const flags = { advertisePeerUrls: [advertised], listenPeerUrls: [listened] };
     assert.deepEqual(
-      [peerUrlMismatch(flags, [stored])?.configured[0], isAtStoredAddress(flags, [stored])],
+      [peerUrlMismatch(flags, [stored])?.configured[0], !movedUrls(flags, [stored])],
       [configured, isInPlace],
       `${stored} ${advertised} ${listened}`,
     );

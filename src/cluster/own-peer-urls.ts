@@ -40,11 +40,15 @@ export function peerUrlMismatch(
   return { configured, isListenerOnly: isAdvertised };
 }
 
-/** False if the data directory may be a copy on another machine. A change to TLS is no move. */
-export function isAtStoredAddress(flags: PeerFlags, stored: readonly string[]): boolean {
+/** Where the flags put the member, if its directory may be a copy or have moved. A change to TLS is no move. */
+export function movedUrls(
+  flags: PeerFlags,
+  stored: readonly string[],
+): readonly string[] | undefined {
   const mismatch = peerUrlMismatch(flags, stored);
   const secure = stored.map((url) => url.replace(/^http:/, 'https:'));
-  return mismatch === undefined || mismatch.isListenerOnly || !peerUrlMismatch(flags, secure);
+  if (mismatch?.isListenerOnly || !peerUrlMismatch(flags, secure)) return undefined;
+  return mismatch?.configured;
 }
 
 export function isLoopback(url: string): boolean {

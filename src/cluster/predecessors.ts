@@ -2,7 +2,7 @@
 //
 // A recovery lists them in `members_removed`, so every snapshot carries them to new members. Go etcd reads
 // only the keys of that bucket. The value of a predecessor has all peer URLs of its cluster. A member at
-// one of those is its successor. Any other belongs to a clone, which must not affect the original.
+// one of those is its successor. A recovery at any other address may be a clone, and lists none.
 
 import { fromUtf8, utf8 } from '../base/bytes.js';
 import { parseJson } from '../base/loose-json.js';

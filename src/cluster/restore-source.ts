@@ -1,13 +1,42 @@
-// The peer URLs of the cluster that a single member was restored from, for the check at its first start.
+// What the check at a single member's first start knows of its source: the position of a recovery's, and
+// the peer URLs of a restore's.
 //
 // Unlike predecessors, those members are not listed as removed: a restore can reuse their IDs, and stops
 // none of them. Go etcd reads only its own keys of the `cluster` bucket.
 
 import { EMPTY_BYTES, fromUtf8, utf8 } from '../base/bytes.js';
+import { parseJson } from '../base/loose-json.js';
 import type { Backend } from '../storage/backend/backend.js';
 import type { MemberRecord } from './member-record.js';
 
 const KEY = 'restoredFromPeerURLs';
+const RECOVERY_KEY = 'recoveredFrom';
+
+/** The last log entry and the revision. `clusterId` is empty for a snapshot file. */
+export interface DataPosition {
+  readonly clusterId: string;
+  readonly term: number;
+  readonly index: number;
+  readonly revision: number;
+}
+
+export type RecoverySource = DataPosition & { readonly startRevision: number };
+
+export function storeRecoverySource(store: Backend, source: RecoverySource): void {
+  // The compaction after an earlier recovery has dropped the newest changes if they were deletions.
+  const revision = Math.max(source.revision, recoverySourceOf(store)?.revision ?? 0);
+  store.put('cluster', RECOVERY_KEY, utf8(JSON.stringify({ ...source, revision })));
+}
+
+export function recoverySourceOf(store: Pick<Backend, 'get'>): RecoverySource | undefined {
+  return parseRecoverySource(fromUtf8(store.get('cluster', RECOVERY_KEY) ?? EMPTY_BYTES));
+}
+
+export function parseRecoverySource(text = ''): RecoverySource | undefined {
+  const source: Partial<RecoverySource> = parseJson(text);
+  // A wrong field makes each comparison with it false.
+  return typeof source.startRevision === 'number' ? (source as RecoverySource) : undefined;
+}
 
 /** The snapshot of a single member needs no record, but must not pass on an older one. */
 export function storeRestoreSource(

@@ -20,7 +20,7 @@ export interface Rejection {
 
 /** Both sides log it, because an old member may be Go etcd. */
 export const RECOVERED_HINT =
-  'The old member keeps its data, which may have writes that the recovered cluster lacks. To add it to the recovered cluster, run "etcdctl member join" on its data directory. If the recovery was a mistake, stop all recovered members, start the old ones, and run that command on the recovered ones before they start again';
+  'The old member keeps its data, which may have writes that the recovered cluster lacks. To add it to the recovered cluster, run "etcdctl member join" on its data directory. For the way back, which is another recovery, see "The old members are back" in docs/operating/DISASTER_RECOVERY.md';
 
 const FIELD_LENGTH_MAX = 256;
 /** The peer is still starting. */

@@ -13,10 +13,10 @@ import { readSmallFile, replaceSmallFile, writeMarkerFile } from './small-file.j
 
 type Paths = Pick<DataDirPaths, 'memberDir'>;
 
-/** --force-new-cluster ends the verdict on a `copy`, which may be of a member that still runs. */
-export type VerdictKind = 'unsafe' | 'copy';
+/** --force-new-cluster lifts the verdict on a `copy`, and --restore-check=false that on a `restored` member. */
+export type VerdictKind = 'unsafe' | 'copy' | 'forced' | 'restored';
 
-const KIND_PREFIX = /^(unsafe|copy): /;
+const KIND_PREFIX = /^(unsafe|copy|forced|restored): /;
 /** Release 0.7.0 stored no kind, and wrote this into each verdict on a copy. */
 const COPY_OF_0_7_0 = 'start this copy with --force-new-cluster';
 
@@ -29,14 +29,13 @@ export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
   const reason =
     readReason(disk, path).replace(KIND_PREFIX, '') ||
     'its data does not match that of its cluster; replace this member';
-  return `this member stopped itself in an earlier run: ${reason}. ${override(path)}`;
+  return `this member stopped itself in an earlier run: ${reason}${override(path, verdictKind(disk, paths))}`;
 }
 
-/** Whether the existing verdict is of the kind `copy`. Throws DiskError. */
-export function isCopyVerdict(disk: Disk, paths: Paths): boolean {
+/** Of the existing verdict. Throws DiskError. */
+export function verdictKind(disk: Disk, paths: Paths): string {
   const text = readReason(disk, verdictPath(paths));
-  const kind = KIND_PREFIX.exec(text)?.[1];
-  return kind === undefined ? text.includes(COPY_OF_0_7_0) : kind === 'copy';
+  return KIND_PREFIX.exec(text)?.[1] ?? (text.includes(COPY_OF_0_7_0) ? 'copy' : 'unsafe');
 }
 
 /** Stores `reason` durably, and returns the error to stop with. `reason` includes the remedy. */
@@ -49,7 +48,7 @@ export function storeVerdict(
   const path = verdictPath(paths);
   try {
     writeMarkerFile(disk, path, `${kind}: ${reason}\n`);
-    return new Refusal(`${reason}. ${override(path)}`);
+    return new Refusal(`${reason}${override(path, kind)}`);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     return new Refusal(
@@ -85,8 +84,9 @@ export function verdictPath(paths: Paths): string {
   return entryPath(paths, 'start-refused');
 }
 
-function override(path: string): string {
-  return `To start on this data directory again, delete ${path}`;
+function override(path: string, kind: string): string {
+  const hasNextStep = kind === 'forced' || kind === 'restored';
+  return hasNextStep ? '' : `. To start on this data directory again, delete ${path}`;
 }
 
 function readReason(disk: Disk, path: string): string {

@@ -14,6 +14,8 @@ import {
   implementationText,
 } from '../../server/membership/implementations.js';
 import { HISTORY_HEADER } from '../../peer/ports.js';
+import { recoverySourceOf } from '../../cluster/restore-source.js';
+import { SOURCE_HEADER } from '../../server/origin/peer-report.js';
 import { REPAIR_PATH } from '../../server/repair/protocol.js';
 import { MeteredSocket } from '../console/metered-socket.js';
 import { MetricHistory } from '../console/metric-history.js';
@@ -124,7 +126,9 @@ function version(server: StatusView, exchange: HttpExchange): void {
 function members(server: PeerServer, exchange: HttpExchange): void {
   const body = utf8(membersJson(server.state.membership.members()));
   const greeting = exchange.header(HISTORY_HEADER.toLowerCase()) && server.admission.greeting();
-  const history = greeting ? [[HISTORY_HEADER, greeting] as const] : [];
+  const history: HttpHeader[] = greeting ? [[HISTORY_HEADER, greeting]] : [];
+  const source = greeting && recoverySourceOf(server.state.backend);
+  if (source) history.push([SOURCE_HEADER, JSON.stringify(source)]);
   exchange.respond(200, [JSON_TYPE, clusterHeader(server), ...history], body);
 }
 

@@ -8,6 +8,7 @@ import { silentLogger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
 import { type Predecessor, succeededAt } from '../../cluster/predecessors.js';
+import { storeRecoverySource } from '../../cluster/restore-source.js';
 import type { Host } from '../../host/host.js';
 import { BackupError } from '../../host/object-store.js';
 import { predecessorsOf } from '../../restore/in-place/stored-member.js';
@@ -195,8 +196,9 @@ class Recovery {
     const nowMs = (): number => Math.floor(host.clock.wallUs() / 1000);
     if (nowMs() < CLOCK_MS_MIN)
       throw failure('set the clock of this machine, because it determines the new revision');
+    const [{ peerUrls }] = founding.members;
     const isSuccessorOf = (members: readonly Predecessor[]): boolean =>
-      succeededAt(founding.members[0].peerUrls, members).length > 0;
+      succeededAt(peerUrls, members).length > 0;
     const listed = this.sources.flatMap((one) =>
       one.kind === 'archive' ? [] : predecessorsOf(one.survey),
     );
@@ -217,7 +219,10 @@ class Recovery {
           Math.max(revisionOf(opened), plans[0].log.last.index),
           nowMs(),
         );
-        return { revision, predecessors: [...listed, ...replaced] };
+        const { last, clusterId = '' } = plans[0].log;
+        const source = { ...last, clusterId, revision: opened.records.index.newestMain };
+        storeRecoverySource(opened.backend, { ...source, startRevision: revision });
+        return { revision, predecessors: succeededAt(peerUrls, [...listed, ...replaced]) };
       },
     };
     await restored(host, silentLogger, options, async (_host, memberDir) => {

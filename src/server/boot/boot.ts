@@ -34,7 +34,6 @@ import { walObserver } from '../../storage/metrics.js';
 import { createWal, openWal, type Wal, type WalOptions } from '../../storage/wal/wal.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { newConfState, newSnapshot, newSnapshotMetadata } from '../../wire/gen/raftpb.js';
-import { isJustRestored } from '../examination/database-match.js';
 import { checkWithoutWal } from '../examination/directory-checks.js';
 import { type Examination, examine } from '../examination/examine.js';
 import { type Decision, decide, type Finding, type Findings } from '../examination/findings.js';
@@ -346,19 +345,13 @@ class Boot {
   }
 
   private unlessSecondCluster(opened: Opened, replay: WalReplay, next: () => void): void {
-    const { backend } = opened;
     const isInPlace = this.swap?.recovery !== undefined;
-    const isRestored = isJustRestored(opened);
-    const keyRevision = opened.records.index.newestMain;
-    this.opening = guardFirstStart(
-      this.options,
-      { paths: this.paths, backend, replay, isInPlace, isRestored, keyRevision },
-      (refusal, loneRestore) => {
-        this.loneRestore = loneRestore;
-        if (refusal === undefined) this.guarded(next);
-        else this.refuse(refusal, { kind: 'stopped' });
-      },
-    );
+    const recovered = { paths: this.paths, opened, replay, isInPlace };
+    this.opening = guardFirstStart(this.options, recovered, (refusal, loneRestore) => {
+      this.loneRestore = loneRestore;
+      if (refusal === undefined) this.guarded(next);
+      else this.refuse(refusal, { kind: 'stopped' });
+    });
     if (this.opening === undefined) next();
   }
 

@@ -30,7 +30,7 @@ export function heal(
     log.info('recovered v3 backend from snapshot', { 'snapshot-index': replay.snapshot.index });
     return;
   }
-  if (finding.kind === 'forced-copy') {
+  if (finding.kind === 'lifted-verdict') {
     removeVerdict(host.disk, paths);
     return;
   }

@@ -11,12 +11,13 @@ import { hasAddress } from '../../cluster/predecessors.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
-import { askMember, type Question } from '../consensus/ask-member.js';
+import type { Question } from '../consensus/ask-member.js';
 import { askHash, HASH_TIMEOUT_MS } from '../maintenance/peer-hashes.js';
-import { askReport, type PeerReport } from '../origin/peer-report.js';
+import type { PeerReport } from '../origin/peer-report.js';
 import type { BootstrapPorts } from './join.js';
-import { ELECTIONS_AWAITED, LINEARIZABLE_PATH } from './quorum-search.js';
-import { emptyClusterText, splitText } from './second-cluster-messages.js';
+import { askQuorum, findResponder } from './quorum-search.js';
+import { secondClusterText } from './second-cluster-messages.js';
+import { decideBeside, type Outcome } from './second-cluster-rule.js';
 import type { LoneRestore } from './successor-guard.js';
 
 /** Twice within the wait of a member that starts. */
@@ -34,10 +35,8 @@ interface WatchPorts extends BootstrapPorts {
 }
 
 export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Question {
-  const { host, member, dialingUrls = [] } = ports;
-  const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * member.electionTimeoutMs };
-  const ownUrls = restore.configuredUrls ?? restore.storedUrls;
-  const headers = [['X-Peerurls', ownUrls.join()]] as const;
+  const { host, dialingUrls = [] } = ports;
+  const { urls: ownUrls, position } = restore;
   const pending = new Map<string, Question>();
   let timer: TimerHandle;
 
@@ -49,46 +48,42 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
     clusterId !== ports.clusterId &&
     members.length > 1 &&
     members.some(({ peerUrls }) => peerUrls.some((url) => hasAddress(ownUrls, url)));
-  const decide = (report: PeerReport, hasData: boolean): void => {
+  const act = (report: PeerReport, outcome: Outcome): void => {
     cancel();
-    if (hasData) ports.onFatal(storeVerdict(host.disk, ports.paths, splitText(report, restore)));
-    else ports.log.error(emptyClusterText(report, restore));
+    const text = secondClusterText(restore, report, outcome);
+    if (outcome === 'has-newer-data') ports.log.error(text);
+    else if (outcome === 'gives-way')
+      ports.onFatal(storeVerdict(host.disk, ports.paths, text, 'restored'));
   };
   const pause = (url: string): Question =>
     host.timers.after(HASH_RETRY_MS, () => pending.delete(url));
   /** The peer port of Go etcd reveals a revision only through a hash. */
   const askRevision = (url: string, report: PeerReport): Question => {
     const question = { ...ports, clusterId: report.clusterId, timeoutMs: HASH_TIMEOUT_MS };
-    const request = { member: { id: 0n, peerUrls: [url] }, revision: restore.keyRevision };
+    const request = { member: { id: 0n, peerUrls: [url] }, revision: position.revision };
     return askHash(question, request, (hash) => {
-      if (typeof hash === 'object' || hash.includes('has been compacted')) decide(report, true);
-      else if (hash.includes('future revision')) decide(report, false);
+      if (typeof hash === 'object' || hash.includes('has been compacted')) act(report, 'gives-way');
+      else if (hash.includes('future revision')) act(report, 'has-newer-data');
       else pending.set(url, pause(url));
     });
   };
-  const ask = (url: string): Question => {
-    const onReport = (report: PeerReport | string | undefined): void => {
-      pending.delete(url);
-      if (typeof report !== 'object' || !isOldCluster(report)) return;
-      if (report.standing) decide(report, report.standing.revision >= restore.keyRevision);
+  const decide = (url: string, report: PeerReport): Question =>
+    findResponder(ports, ownUrls, report.clusterId, (responder) => {
+      const outcome = decideBeside(restore, report, responder);
+      if (outcome !== 'gives-way' || report.standing) act(report, outcome);
       else pending.set(url, askRevision(url, report));
-    };
-    return askMember(
-      asking,
-      { urls: [url], path: LINEARIZABLE_PATH, headers },
-      ({ status }) => status,
-      (status) => {
-        if (status === 200) pending.set(url, askReport(asking, [url], onReport));
-        else pending.delete(url);
-      },
-    );
-  };
+    });
+  const ask = (url: string): Question =>
+    askQuorum(ports, [url], [['X-Peerurls', ownUrls.join()]], (report) => {
+      if (typeof report === 'object' && isOldCluster(report)) pending.set(url, decide(url, report));
+      else pending.delete(url);
+    });
   const round = (): void => {
     if (ports.memberCount() > 1) {
       cancel();
       return;
     }
-    for (const url of [...restore.listedUrls, ...dialingUrls]) {
+    for (const url of [...restore.otherUrls, ...dialingUrls]) {
       if (!pending.has(url)) pending.set(url, ask(url));
     }
     timer = host.timers.after(INTERVAL_MS, round);

@@ -3,7 +3,7 @@
 
 import { assert } from '../../base/assert.js';
 import { parseMembers } from '../../cluster/member-record.js';
-import { isAtStoredAddress, type PeerFlags, peerUrlMismatch } from '../../cluster/own-peer-urls.js';
+import { movedUrls, type PeerFlags } from '../../cluster/own-peer-urls.js';
 import type { PreparedJoin } from '../examination/swap-record.js';
 import type { BootstrapPorts } from './join.js';
 import type { MembershipCalls } from './membership-calls.js';
@@ -28,7 +28,7 @@ export function continuingJoin(ports: BootstrapPorts, join: PreparedJoin): Boots
 /** The command may have taken the peer URL from a directory that has moved. No snapshot would arrive. */
 export function joinAddressError(flags: PeerFlags, join: PreparedJoin): string | undefined {
   const own = parseMembers(join.members)?.find(({ id }) => id === BigInt(`0x${join.memberId}`));
-  if (own === undefined || isAtStoredAddress(flags, own.peerUrls)) return undefined;
-  const configured = peerUrlMismatch(flags, own.peerUrls)?.configured.join();
-  return `this member was added with another peer URL, ${own.peerUrls.join()}. If that URL reaches it, set it as --initial-advertise-peer-urls. Otherwise run "etcdctl member remove ${join.memberId}", and repeat "etcdctl member join" with --peer-urls ${configured}`;
+  const configured = own && movedUrls(flags, own.peerUrls);
+  if (own === undefined || configured === undefined) return undefined;
+  return `this member was added with another peer URL, ${own.peerUrls.join()}. Run "etcdctl member remove ${join.memberId}", and repeat "etcdctl member join" with --peer-urls ${configured.join()}. For other cases, see "Join" in docs/reference/MEMBERSHIP.md`;
 }

@@ -1,108 +1,145 @@
-// Asks the other members, before --force-new-cluster acts, whether they have a quorum or the same flag.
-// The first start after a recovery asks in the same way.
+// Asks the peer ports before a member begins a cluster, and applies second-cluster-rule.ts to the responses.
 //
-// A member announces the flag before it asks, and acts only after a round in which no other one did. So of
-// members that can reach each other, at most one acts. The one with the older log gives way.
+// A member announces its position before it asks, and acts only after a round in which no other one did.
+// So of members that can reach each other, at most one acts. The one with the older data gives way.
+// A refusal stores a verdict, because a supervisor's restart would succeed as soon as the other side is down.
 
 import { fromUtf8 } from '../../base/bytes.js';
 import { hex } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
-import type { PeerAnswer } from '../../peer/ports.js';
-import type { WalReplay } from '../../storage/wal/wal-replay.js';
-import { askMember, type Question } from '../consensus/ask-member.js';
-import { askReport, LOADING, type PeerReport } from '../origin/peer-report.js';
+import type { PeerAnswer, PeerQuestion } from '../../peer/ports.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
+import { storeVerdict, verdictPath } from '../../storage/verdict-file.js';
+import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
+import { askReport, clusterOf, LOADING, type PeerReport } from '../origin/peer-report.js';
 import type { BootstrapPorts } from './join.js';
+import { secondClusterText } from './second-cluster-messages.js';
+import {
+  type Claim,
+  comparePositions,
+  decideBeside,
+  listedUrlsOf,
+  type Outcome,
+  type Responder,
+  type Rival,
+} from './second-cluster-rule.js';
 
 /** Enough for the others to replace this member as their leader. */
-export const ELECTIONS_AWAITED = 3;
+const ELECTIONS_AWAITED = 3;
 /** The only linearizable read on the peer port of Go etcd. */
-export const LINEARIZABLE_PATH = '/downgrade/enabled';
+const LINEARIZABLE_PATH = '/downgrade/enabled';
 const RETRY_MS = 100;
 
-type Peer = Pick<MemberRecord, 'id' | 'name' | 'peerUrls'>;
+type Peer = Pick<MemberRecord, 'id' | 'peerUrls'>;
 
-interface Search extends Pick<WalReplay, 'nodeId' | 'lastTerm' | 'lastIndex'> {
-  /** Undefined after a recovery: any cluster counts, and a rival announces its new member ID. */
-  readonly clusterId: bigint | undefined;
-  readonly others: readonly Peer[];
-  /** False for a copy, which competes with no member. */
-  readonly isInPlace: boolean;
-  readonly revision: number;
-}
-
-export type SearchResult =
-  | PeerReport
-  | { readonly rival: Peer; readonly revision: number }
-  | undefined;
-
-/** Calls `done` once, later: with the report of a quorum, with a member that goes first, or with neither. */
+/** Calls `done` once, later: without an outcome if there is no other cluster. */
 export function searchQuorum(
-  ports: BootstrapPorts,
-  { clusterId, nodeId, lastTerm, lastIndex, others, isInPlace, revision }: Search,
-  done: (result: SearchResult) => void,
+  ports: BootstrapPorts & { readonly paths: DataDirPaths },
+  own: Claim,
+  others: readonly Peer[],
+  done: (outcome?: Outcome, refusal?: string) => void,
 ): Question {
-  const { host, member, announce } = ports;
-  const asking = { ...ports, timeoutMs: ELECTIONS_AWAITED * member.electionTimeoutMs };
-  const prefix = `the member is forcing a new cluster ${hex(clusterId ?? 0n)} at `;
-  const idText = clusterId === undefined ? `/${nodeId}` : '';
-  const announcement = `${prefix}${lastTerm}/${lastIndex}/${revision}${idText}\n`;
+  const { host, member, paths } = ports;
+  const { clusterId, term, index, revision } = own.position;
+  // Only a forced member keeps its cluster ID. For the others, any cluster counts.
+  const isForced = own.kind === 'forced';
+  const prefix = `the member is forcing a new cluster ${isForced ? clusterId : 0} at `;
+  const announcement = `${prefix}${term}/${index}/${revision}/${own.id}/${clusterId}\n`;
+  const isCopy = isForced && own.isMoved;
   const startUs = host.clock.monotonicUs();
   const elections = (): number =>
     (host.clock.monotonicUs() - startUs) / 1000 / member.electionTimeoutMs;
   let questions: Question[] = [];
+  let first = { position: own.position, id: Number(own.id), url: '' };
+  let quorum: PeerReport | undefined;
   const cancel = (): void => {
     for (const question of questions) question.cancel();
   };
-  const end: typeof done = (result) => {
-    cancel();
-    done(result);
+  /** Earlier releases omit the last fields, and compare only the logs. Both sides must agree. */
+  const compete = (peer: Peer, fields: readonly string[]): void => {
+    const [term, index, revision, id = Number(peer.id)] = fields.map(Number);
+    const position = { term, index, revision, clusterId: fields[4] };
+    const comparable = fields[4] === undefined ? { ...first.position, term, index } : position;
+    if ((comparePositions(comparable, first.position) || first.id - id) > 0)
+      first = { position, id, url: peer.peerUrls.join() };
   };
-  const ifFirst = (rival: Peer, text: string): SearchResult => {
-    const [term, index, theirs, id] = text.slice(prefix.length).split('/').map(Number);
-    const byId = id === undefined ? Number(nodeId - rival.id) : Number(nodeId) - id;
-    const order = term - lastTerm || index - lastIndex || byId;
-    return order > 0 ? { rival, revision: theirs } : undefined;
+  const act = (rival: Rival, responder?: Responder): void => {
+    const outcome = decideBeside(own, rival, responder);
+    if (outcome === 'copy' || outcome === 'member') done(outcome);
+    else if (listedUrlsOf(own, rival)) done(outcome, secondClusterText(own, rival, outcome));
+    else {
+      const text = secondClusterText(own, rival, outcome, verdictPath(paths));
+      done(outcome, storeVerdict(host.disk, paths, text, isForced ? 'forced' : 'restored').message);
+    }
+  };
+  const beside = (report: PeerReport): Question => {
+    const urls = listedUrlsOf(own, report) ?? own.urls;
+    return findResponder(ports, urls, report.clusterId, (responder) => act(report, responder));
   };
 
   const round = (): void => {
     let open = others.length;
     let isSettled = true;
-    let found: SearchResult;
-    const answered = (isStarting: boolean): void => {
-      isSettled &&= !isStarting;
-      if (--open > 0) return;
+    const onResponse = (peer: Peer, response: PeerReport | string | undefined): void => {
+      if (typeof response === 'string') {
+        const competes = !isCopy && response !== announcement && response.startsWith(prefix);
+        if (competes) compete(peer, response.slice(prefix.length).trim().split('/'));
+        if (competes || response === LOADING || elections() < ELECTIONS_AWAITED) isSettled = false;
+      } else if (response && (!isForced || hex(response.clusterId) === clusterId))
+        quorum = response;
+      // Without a standing a quorum proves little, so the other members may still respond.
+      if (--open > 0 && quorum?.standing === undefined) return;
+      cancel();
+      if (quorum !== undefined) questions = [beside(quorum)];
+      else if (first.url !== '') act(first);
       // Members that start together take a moment to open their ports.
-      if (found !== undefined || (isSettled && elections() >= 1)) end(found);
+      else if (isSettled && elections() >= 1) done();
       else questions = [host.timers.after(RETRY_MS, round)];
     };
-    const onResponse = (peer: Peer, response: PeerAnswer | undefined): void => {
-      const text = response?.status === 503 ? fromUtf8(response.body) : undefined;
-      const isSelf = clusterId === undefined && text === announcement;
-      const isRival = isInPlace && !isSelf && text?.startsWith(prefix) === true;
-      if (isRival) found ??= ifFirst(peer, text);
-      if (response?.status === 200) {
-        const reported = (report: PeerReport | string | undefined): void => {
-          const isOwn =
-            typeof report === 'object' && report.clusterId === (clusterId ?? report.clusterId);
-          if (isOwn) found = report;
-          // Without a standing it proves nothing, so the other members may still respond.
-          if (isOwn && report.standing) end(report);
-          else answered(false);
-        };
-        questions.push(askReport(asking, peer.peerUrls, reported));
-      } else if (text === undefined) answered(false);
-      else answered(isRival || text === LOADING || elections() < ELECTIONS_AWAITED);
-    };
     questions = others.map((peer) =>
-      askMember(
-        asking,
-        { urls: peer.peerUrls, path: LINEARIZABLE_PATH },
-        (response) => ([200, 503].includes(response.status) ? response : undefined),
-        (response) => onResponse(peer, response),
-      ),
+      askQuorum(ports, peer.peerUrls, [], (response) => onResponse(peer, response)),
     );
   };
-  announce?.(announcement, true);
-  questions = [host.timers.after(0, round)];
+  ports.announce?.(announcement, true);
+  questions = [host.timers.after(0, others.length > 0 ? round : done)];
   return { cancel };
+}
+
+/** `done` receives the report of a member that has a quorum, or the 503 of one that is starting. */
+export function askQuorum(
+  ports: BootstrapPorts,
+  urls: readonly string[],
+  headers: PeerQuestion['headers'],
+  done: (response: PeerReport | string | undefined) => void,
+): Question {
+  let pending = askMember(
+    askingOf(ports),
+    { urls, path: LINEARIZABLE_PATH, headers },
+    (response) => ([200, 503].includes(response.status) ? response : undefined),
+    (response) => {
+      if (response?.status === 200) pending = askReport(askingOf(ports), urls, done);
+      else done(response && fromUtf8(response.body));
+    },
+  );
+  return { cancel: () => pending.cancel() };
+}
+
+/** Flags cannot show a copy if they have a wildcard address or a name. */
+export function findResponder(
+  ports: BootstrapPorts,
+  urls: readonly string[],
+  clusterId: bigint,
+  done: (responder: Responder) => void,
+): Question {
+  const text = `the member is starting (${ports.host.random.u32()})\n`;
+  ports.announce?.(text, true);
+  const parse = (response: PeerAnswer): Responder => {
+    if (fromUtf8(response.body) === text) return 'self';
+    return clusterOf(response)?.clusterId === clusterId ? 'original' : undefined;
+  };
+  return askMember(askingOf(ports), { urls, path: '/members' }, parse, done);
+}
+
+function askingOf(ports: BootstrapPorts): Asking {
+  return { ...ports, timeoutMs: ELECTIONS_AWAITED * ports.member.electionTimeoutMs };
 }

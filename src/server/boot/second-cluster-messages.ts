@@ -1,64 +1,55 @@
-// Why a recovered or restored member does not serve beside another cluster.
+// The one form of message for second-cluster-rule.ts: the cause, both positions, and one next step.
 
-import { hex, type Revision } from '../../base/units.js';
-import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
-import type { PeerReport } from '../origin/peer-report.js';
-import type { SearchResult } from './quorum-search.js';
+import { hex } from '../../base/units.js';
+import { JOIN_ADVICE, SECOND_CLUSTER_SECTION } from '../../client/admin/doctor/wording.js';
+import type { DataPosition } from '../../cluster/restore-source.js';
+import type { Claim, Outcome, Rival } from './second-cluster-rule.js';
 
-export interface RecoveredData {
-  /** This member's peer URLs, if its directory has others. */
-  readonly configuredUrls: readonly string[] | undefined;
-  /** Of the newest change of a key, so without a bump. The cluster of the source has reached it. */
-  readonly keyRevision: Revision;
+const CAUSES = {
+  forced: '--force-new-cluster would split the cluster',
+  recovered: 'this recovered member would start a second cluster',
+  restored: 'this restored member would start a second cluster',
+  serving: 'this restored member serves as a second cluster',
+};
+
+/** `file` has the stored refusal, if there is one. */
+export function secondClusterText(own: Claim, rival: Rival, outcome: Outcome, file = ''): string {
+  const [who, theirs] = describe(rival);
+  const positions = `This member has ${positionText(own.position)}, and the other side ${theirs}`;
+  const step = stepText(own, rival, outcome, file);
+  return `${CAUSES[own.kind]}: ${who}. ${positions}. Each side may have writes that the other lacks. ${step}. ${SECOND_CLUSTER_SECTION}`;
 }
 
-const CORRECT_URL = 'first correct its peer URL as "etcdctl doctor" advises';
-const CONTINUE =
-  "To continue with the recovered data, stop that cluster's members, and keep them stopped until you have joined them to this one";
-
-/** Before the first start. */
-export function refusalText(found: NonNullable<SearchResult>, data: RecoveredData): string {
-  const text =
-    'rival' in found
-      ? `the member at ${found.rival.name} was recovered too. ${choiceText(data)}`
-      : `${clusterText(found)} has a quorum at an old member's address. ${quorumAdvice(found, data)}`;
-  return `this recovered member would start a second cluster: ${text}. If that cluster is unrelated or this member is a clone, do neither, and pass --restore-check=false once`;
+function stepText(own: Claim, rival: Rival, outcome: Outcome, file: string): string {
+  const isForced = own.kind === 'forced';
+  const unblock = file && `, and then delete ${file}`;
+  if (outcome === 'has-newer-data')
+    return `That cluster's data is older: stop its members${unblock}`;
+  if (outcome === 'maybe-copy') {
+    const flag = isForced ? `its own peer URL${unblock}` : '--restore-check=false';
+    return `This process is not reachable at its peer URL. If it is a copy, give it ${flag}`;
+  }
+  const isUnknown = 'members' in rival && rival.standing === undefined;
+  const goal = isUnknown ? 'If that cluster has your data' : 'To continue with the other side';
+  if (isForced) return `${goal}, remove the flag${file && ` and ${JOIN_ADVICE}`}`;
+  if (!own.isMoved) return `${goal}, ${JOIN_ADVICE}`;
+  // A member that was restored with the same default flags is listed at an address that it does not have.
+  const isAlone = 'url' in rival || rival.members.length === 1;
+  const condition = isAlone ? ', once "etcdctl doctor" accepts the peer URL of that member' : '';
+  return `${goal}, ${JOIN_ADVICE} with --peer-urls ${own.urls.join()}${condition}`;
 }
 
-/** After the member has served. */
-export function splitText(report: PeerReport, data: RecoveredData): string {
-  return `this restored member serves as a second cluster: ${clusterText(report)} has a quorum and lists its address. Each side may have writes that the other lacks. ${choiceText(data)}`;
-}
-
-/** The member continues to serve. */
-export function emptyClusterText(report: PeerReport, { configuredUrls }: RecoveredData): string {
-  const text = `${clusterText(report)} serves beside this restored member, and lacks its data, as after a start on empty directories. It may have writes of its own: copy those that you need. Stop its members, and join them to this one with "etcdctl member join"`;
-  return configuredUrls === undefined
-    ? text
-    : `${text}. This member was restored with another address, so ${CORRECT_URL}`;
-}
-
-function quorumAdvice({ standing }: PeerReport, data: RecoveredData): string {
-  if (standing === undefined || standing.revision >= data.keyRevision)
-    return `First check its data: wiped members start an empty cluster with the same ID. ${choiceText(data)}`;
-  const choice = `${CONTINUE}. To give up the recovered data, ${joinText(data)}${urlText(data)}`;
-  return `Its revision ${standing.revision} is below ${data.keyRevision}, so it lacks recovered data and may have started empty. ${choice}`;
-}
-
-function clusterText({ clusterId, members }: PeerReport): string {
+function describe(rival: Rival): [who: string, position: string] {
+  if ('url' in rival)
+    return [`the member at ${rival.url} is starting a cluster too`, positionText(rival.position)];
+  const { clusterId, members, standing, source } = rival;
   const names = members.map(({ id, name }) => name || hex(id)).join(', ');
-  return `cluster ${hex(clusterId)} (${names})`;
+  const revision = standing ? `revision ${standing.revision}` : 'does not report its revision';
+  const origin = source ? `, recovered from ${positionText(source)}` : '';
+  return [`cluster ${hex(clusterId)} (${names}) has a quorum`, revision + origin];
 }
 
-function choiceText(data: RecoveredData): string {
-  return `To keep that cluster, ${joinText(data)}. ${CONTINUE}${urlText(data)}`;
-}
-
-function joinText({ configuredUrls: urls }: RecoveredData): string {
-  return urls === undefined ? JOIN_ADVICE : `${JOIN_ADVICE} with --peer-urls ${urls.join()}`;
-}
-
-function urlText({ configuredUrls }: RecoveredData): string {
-  if (configuredUrls === undefined) return '';
-  return `. If the member that continues was restored like this one, ${CORRECT_URL}`;
+/** A restore begins a new log, in term 1. */
+function positionText({ term, index, revision }: DataPosition): string {
+  return `revision ${revision}${term > 1 ? ` (entry ${index} of term ${term})` : ''}`;
 }

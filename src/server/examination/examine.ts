@@ -23,8 +23,8 @@ import {
 } from '../../storage/log-reach.js';
 import {
   checkVerdict,
-  isCopyVerdict,
   readDamageVerdict,
+  verdictKind,
   verdictPath,
 } from '../../storage/verdict-file.js';
 import { replayWal, type WalReplay } from '../../storage/wal/wal-replay.js';
@@ -173,12 +173,13 @@ class Reading implements Examination {
 
   /** Returns false if the examination has ended. */
   private readVerdict(): boolean {
-    const { host, paths } = this.ports;
+    const { host, paths, forceNewCluster, checksRestore } = this.ports;
     const evidence = checkVerdict(host.disk, paths);
     if (evidence === undefined) return true;
     const file = verdictPath(paths);
-    if (this.ports.forceNewCluster && isCopyVerdict(host.disk, paths)) {
-      this.findings.push({ kind: 'forced-copy', file, evidence });
+    const kind = verdictKind(host.disk, paths);
+    if ((kind === 'copy' && forceNewCluster) || (kind === 'restored' && checksRestore === false)) {
+      this.findings.push({ kind: 'lifted-verdict', file, evidence });
       return true;
     }
     this.verdict = readDamageVerdict(host.disk, paths);

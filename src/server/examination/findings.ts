@@ -24,8 +24,8 @@ const EFFECTS = {
   /** Damage that an earlier run has recorded, and that the files do not contradict. */
   verdict: 'damage',
   'stale-verdict': 'heal',
-  /** A copy has stopped itself because it was behind its original, and now leaves that cluster. */
-  'forced-copy': 'heal',
+  /** The member has stopped itself, and a flag of this start overrides that. */
+  'lifted-verdict': 'heal',
   /** The installation of a snapshot was interrupted. */
   'received-database': 'heal',
   /** It is older than the last snapshot, and the WAL has the entries in between. */

@@ -5,7 +5,7 @@
 // and stores a verdict, only if its own data is proven unsafe or it would be a second leader.
 
 import { hex, type MemberId } from '../../base/units.js';
-import { isAtStoredAddress } from '../../cluster/own-peer-urls.js';
+import { movedUrls } from '../../cluster/own-peer-urls.js';
 import type { GreetingSource } from '../../peer/ports.js';
 import type { History } from '../../storage/bolt/history-stamp.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
@@ -222,7 +222,7 @@ export class Admission {
     const { raft, options } = this.ports;
     const loss = { leader: hex(from), commit, lastIndex: raft.lastIndex };
     const stored = this.local.membership.local()?.peerUrls;
-    if (stored === undefined || isAtStoredAddress(options, stored))
+    if (stored === undefined || movedUrls(options, stored) === undefined)
       this.stopMember(texts.lostEntriesText(loss));
     else this.stopMember(texts.outdatedCopyText(loss, stored), 'copy');
   }

@@ -3,6 +3,7 @@
 import { fromUtf8 } from '../../base/bytes.js';
 import type { RunningCluster } from '../../cluster/joining.js';
 import { parseMembers } from '../../cluster/member-record.js';
+import { parseRecoverySource, type RecoverySource } from '../../cluster/restore-source.js';
 import { HISTORY_HEADER, type PeerAnswer } from '../../peer/ports.js';
 import { historyText, parseHistory } from '../../storage/bolt/history-stamp.js';
 import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
@@ -10,10 +11,12 @@ import type { Standing } from './comparison.js';
 
 /** The body of the 503 from a member that has a WAL, and does not know its history yet. */
 export const LOADING = 'the member is starting: it is loading its data\n';
+export const SOURCE_HEADER = 'x-etcd-recovered-from';
 
 export interface PeerReport extends RunningCluster {
   /** Undefined for Go etcd and earlier releases. */
   readonly standing: Standing | undefined;
+  readonly source?: RecoverySource | undefined;
 }
 
 const STANDING = /^(leader|follower|leaderless) (\d{1,16}) (\d{1,16}) (\d{1,16}) (\S*)$/;
@@ -39,7 +42,8 @@ export function askReport(
     if (response.status === 503) return fromUtf8(response.body);
     const cluster = clusterOf(response);
     const standing = parseStanding(response.header(HISTORY_HEADER.toLowerCase()));
-    return cluster && { ...cluster, standing };
+    const source = parseRecoverySource(response.header(SOURCE_HEADER));
+    return cluster && { ...cluster, standing, source };
   };
   const question = { urls, path: '/members', headers: [[HISTORY_HEADER, '?']] } as const;
   return askMember(asking, question, parse, done);

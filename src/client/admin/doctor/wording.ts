@@ -41,6 +41,7 @@ export function secondsText(seconds: number): string {
 
 export const QUORUM_LOSS_SECTION = `see "Recover from quorum loss" in ${RECOVERY_PAGE}`;
 export const HISTORIES_SECTION = `see "Members have different histories" in ${RECOVERY_PAGE}`;
+export const SECOND_CLUSTER_SECTION = `For other cases, see "The old members are back" in ${RECOVERY_PAGE}`;
 
 /** How a member gives up its data and joins under a new ID. */
 export const JOIN_ADVICE = 'run "etcdctl member join" on this data directory';

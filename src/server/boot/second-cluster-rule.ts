@@ -1,0 +1,55 @@
+// The one decision for a member that begins a cluster by force, a recovery or a lone restore, and finds
+// another cluster. No I/O. "Beside another cluster" in docs/reference/RESTORE.md has it as a table.
+
+import type { DataPosition } from '../../cluster/restore-source.js';
+import type { History } from '../../storage/bolt/history-stamp.js';
+import { continues } from '../origin/comparison.js';
+import type { PeerReport } from '../origin/peer-report.js';
+
+export interface Claim {
+  /** `serving` is a lone restore after its start. */
+  readonly kind: 'forced' | 'recovered' | 'restored' | 'serving';
+  readonly id: bigint;
+  readonly position: DataPosition;
+  /** Where the other members expect it. */
+  readonly urls: readonly string[];
+  /** Its flags and its directory have different peer URLs. */
+  readonly isMoved: boolean;
+  readonly history?: History;
+}
+
+/** A cluster with a quorum, or a member that is starting one and goes first. */
+export type Rival = PeerReport | { readonly url: string; readonly position: DataPosition };
+/** Who responds at the member's peer URL: this process, or a member of the other cluster. */
+export type Responder = 'self' | 'original' | undefined;
+/** A `copy` begins its cluster, and a `member` starts in the other one. The rest refuse. */
+export type Outcome = 'copy' | 'member' | 'maybe-copy' | 'has-newer-data' | 'gives-way';
+
+export function decideBeside(own: Claim, rival: Rival, responder: Responder): Outcome {
+  if ('url' in rival) return 'gives-way';
+  if (responder === 'original') return 'copy';
+  if (responder === undefined && own.kind !== 'serving')
+    return own.kind === 'forced' && own.isMoved ? 'copy' : 'maybe-copy';
+  const theirs = listedUrlsOf(own, rival) && rival.standing?.history;
+  if (theirs && own.history && continues(theirs, own.history)) return 'member';
+  return lacksData(rival, own.position) ? 'has-newer-data' : 'gives-way';
+}
+
+/** Undefined unless the other cluster still has this member. */
+export function listedUrlsOf(own: Claim, rival: Rival): readonly string[] | undefined {
+  return 'url' in rival ? undefined : rival.members.find(({ id }) => id === own.id)?.peerUrls;
+}
+
+/** Positive if `one` is newer. Raft's rule orders the logs of one cluster, and the revision any others. */
+export function comparePositions(one: DataPosition, other: DataPosition): number {
+  const byLog = one.term - other.term || one.index - other.index;
+  const isSameLog = one.clusterId !== '' && one.clusterId === other.clusterId;
+  return isSameLog ? byLog : one.revision - other.revision || byLog;
+}
+
+/** A recovered cluster lacks the revisions between its source and its start. */
+function lacksData({ standing, source }: PeerReport, own: DataPosition): boolean {
+  if (source !== undefined && own.revision < source.startRevision)
+    return own.revision !== source.revision && comparePositions(own, source) > 0;
+  return standing !== undefined && standing.revision < own.revision;
+}
