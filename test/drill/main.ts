@@ -4,6 +4,8 @@ import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { runOne } from './enumeration/run-one.js';
+import { RUNS } from './enumeration/runs.js';
 import { COVERING_SEEDS, Report } from './report.js';
 import { runSeed, type SeedOptions, type SeedResult } from './seed.js';
 import { CASES } from './states/cases.js';
@@ -18,7 +20,8 @@ const USAGE = `Usage: npm run drill -- [--from SEED] [--seeds N] [OPTIONS]
   --site virtual|real   use only this site, and skip the seeds that it cannot run
   --shrink-seconds N    the time for shortening each failure (default: 60)
   --states              run the cases of the state search, by default all; a seed is a case's number
-  --checkout DIR        with --states, run the programs of another checkout
+  --enumerate           the same for each procedure with every single mistake
+  --checkout DIR        with those two, run the programs of another checkout
   --strict              fail on known faults too
   --trace               print each command as it runs, and the members' logs after a violation`;
 
@@ -26,19 +29,25 @@ const USAGE = `Usage: npm run drill -- [--from SEED] [--seeds N] [OPTIONS]
 const SEED_TIMEOUT_MS = 10 * 60_000;
 const V8_FLAGS: readonly string[] = ['--max-semi-space-size=32', '--single-threaded-gc'];
 
+/** The searches with a fixed list of cases, by their flags. */
+const SEARCHES = [
+  { flag: 'states', size: CASES.length, run: runCase },
+  { flag: 'enumerate', size: RUNS.length, run: runOne },
+] as const;
+
 interface Settings extends SeedOptions {
   readonly from: number;
   readonly seeds: number;
   readonly seconds: number;
   readonly jobs: number;
-  readonly isStates: boolean;
+  readonly search: (typeof SEARCHES)[number] | undefined;
   readonly checkout: string | undefined;
 }
 
 function parseSettings(): Settings {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const numbers = { from: text, seeds: text, seconds: text, jobs: text, 'shrink-seconds': text };
-  const flags = { states: flag, strict: flag, trace: flag, help: flag };
+  const flags = { states: flag, enumerate: flag, strict: flag, trace: flag, help: flag };
   const { values } = parseArgs({ options: { ...numbers, ...flags, site: text, checkout: text } });
   if (values.help) exit(USAGE, 0);
   const number = (name: keyof typeof numbers, fallback: number, min = 1): number => {
@@ -50,15 +59,15 @@ function parseSettings(): Settings {
   const { site } = values;
   if (site !== undefined && site !== 'virtual' && site !== 'real')
     throw new Error(`--site must be virtual or real, not "${site}"`);
-  const isStates = values.states === true;
-  const from = number('from', isStates ? 0 : 1, 0);
-  if (isStates && from >= CASES.length) throw new Error(`there are only ${CASES.length} cases`);
-  const isOpenEnded = values.seconds !== undefined || (isStates && values.from === undefined);
+  const search = SEARCHES.find(({ flag }) => values[flag]);
+  const from = number('from', search ? 0 : 1, 0);
+  if (search && from >= search.size) throw new Error(`there are only ${search.size} cases`);
+  const isOpenEnded = values.seconds !== undefined || (search && values.from === undefined);
   const seeds = number('seeds', isOpenEnded ? Infinity : 1);
   return {
     from,
-    seeds: isStates ? Math.min(seeds, CASES.length - from) : seeds,
-    isStates,
+    seeds: search ? Math.min(seeds, search.size - from) : seeds,
+    search,
     checkout: values.checkout,
     seconds: number('seconds', Infinity),
     jobs: values.trace ? 1 : number('jobs', availableParallelism()),
@@ -77,7 +86,7 @@ function exit(message: string, code: number): never {
 
 async function runBlock(settings: Settings): Promise<void> {
   const startMs = performance.now();
-  const report = new Report(settings.isStates ? [] : undefined);
+  const report = new Report(settings.search ? [] : undefined);
   let [seeds, failures] = [0, 0];
   const onResult = (
     seed: number,
@@ -88,8 +97,8 @@ async function runBlock(settings: Settings): Promise<void> {
     if (excuse !== undefined) console.log(`seed ${seed}: ${excuse}`);
     if (failure === undefined) return;
     failures++;
-    const { site, isStrict, isStates } = settings;
-    const flags = [site && `--site ${site}`, isStrict && '--strict', isStates && '--states'];
+    const { site, isStrict, search } = settings;
+    const flags = [site && `--site ${site}`, isStrict && '--strict', search && `--${search.flag}`];
     const replay = [`npm run drill -- --from ${seed}`, ...flags, '--trace'].filter(Boolean);
     console.log(`FAILED: seed ${seed}: ${failure.split('\n')[0]} (${replay.join(' ')})`);
     for (const line of reproduction) console.log(`    ${line}`);
@@ -148,7 +157,7 @@ async function runInChild(
 
 function serve(settings: Settings): void {
   process.on('message', async (seed: number) => {
-    const run = settings.isStates ? runCase : runSeed;
+    const run = settings.search?.run ?? runSeed;
     const result = await run(seed, settings).catch((error: Error) => ({
       counts: new Map(),
       failure: `the drill failed: ${error.message}`,

@@ -176,7 +176,7 @@ export class Operator {
 }
 
 /** Without a member list, doctor names a member by its ID. */
-function isOn(command: string, { name, log }: Host): boolean {
+export function isOn(command: string, { name, log }: Host): boolean {
   const id = /"local-member-id":"(\w+)"/.exec(log)?.[1];
   return [name, id].some((one) => command.endsWith(`# on member ${one}`));
 }
