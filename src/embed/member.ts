@@ -15,7 +15,7 @@ import { sampleState } from '../api/http/state-metrics.js';
 import { requestTimeoutMs } from '../config/member-options.js';
 import type { Host } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';
-import type { Booted } from '../server/boot/boot.js';
+import type { Booted, BootOptions } from '../server/boot/boot.js';
 import { damageAdvice } from '../server/repair/advice.js';
 import { watchLoneRestore } from '../server/boot/lone-restore-watch.js';
 import { RepairingBoot } from '../server/repair/repairing-boot.js';
@@ -247,28 +247,29 @@ export class Member {
     }
   }
 
-  private boot(): void {
+  private bootOptions(): BootOptions {
     const { host, log, options } = this.ports;
+    return {
+      host,
+      log,
+      member: options,
+      metrics: this.metrics,
+      askPeer: this.raftHttp.ask,
+      dialingUrls: this.dialingPeers.urls,
+      announce: (text, isLive) => this.listener.announce(text, isLive),
+      onFatal: (error) => this.crash(error),
+      onLogLoaded: () => this.startedServer?.logLoaded(),
+    };
+  }
+
+  private boot(): void {
     this.expiry.start();
-    this.booting = new RepairingBoot(
-      {
-        host,
-        log,
-        member: options,
-        metrics: this.metrics,
-        askPeer: this.raftHttp.ask,
-        dialingUrls: this.dialingPeers.urls,
-        announce: (text, isLive) => this.listener.announce(text, isLive),
-        onFatal: (error) => this.crash(error),
-        onLogLoaded: () => this.startedServer?.logLoaded(),
-      },
-      (refusal, booted) => {
-        if (this.isDamaged) return;
-        if (refusal?.kind === 'damaged') this.refuseDamage(refusal.message, refusal.remedy ?? '');
-        else if (refusal !== undefined) this.fail(refusal.message, false, refusal.remedy);
-        else if (booted !== undefined) this.serve(booted);
-      },
-    );
+    this.booting = new RepairingBoot(this.bootOptions(), (refusal, booted) => {
+      if (this.isDamaged) return;
+      if (refusal?.kind === 'damaged') this.refuseDamage(refusal.message, refusal.remedy ?? '');
+      else if (refusal !== undefined) this.fail(refusal.message, false, refusal.remedy);
+      else if (booted !== undefined) this.serve(booted);
+    });
     this.booting.start();
   }
 
@@ -319,21 +320,9 @@ export class Member {
 
   private watchRestore(server: Server, { loneRestore, paths, clusterId }: Booted): void {
     if (loneRestore === undefined) return;
-    const { host, log, options } = this.ports;
-    this.restoreWatch = watchLoneRestore(
-      {
-        host,
-        log,
-        member: options,
-        askPeer: this.raftHttp.ask,
-        dialingUrls: this.dialingPeers.urls,
-        paths,
-        clusterId,
-        memberCount: () => server.state.membership.members().length,
-        onFatal: (error) => this.crash(error),
-      },
-      loneRestore,
-    );
+    const memberCount = (): number => server.state.membership.members().length;
+    const ports = { ...this.bootOptions(), paths, clusterId, memberCount };
+    this.restoreWatch = watchLoneRestore(ports, loneRestore);
   }
 
   private join(server: Server): void {

@@ -14,9 +14,10 @@ import { readSmallFile, replaceSmallFile, writeMarkerFile } from './small-file.j
 type Paths = Pick<DataDirPaths, 'memberDir'>;
 
 /** --force-new-cluster lifts the verdict on a `copy`, and --restore-check=false that on a `restored` member. */
-export type VerdictKind = 'unsafe' | 'copy' | 'forced' | 'restored';
+export type VerdictKind = 'unsafe' | 'copy' | 'restored';
 
-const KIND_PREFIX = /^(unsafe|copy|forced|restored): /;
+const PERSISTS = 'Later starts on this data are refused until you delete';
+const KIND_PREFIX = /^(unsafe|copy|restored): /;
 /** Release 0.7.0 stored no kind, and wrote this into each verdict on a copy. */
 const COPY_OF_0_7_0 = 'start this copy with --force-new-cluster';
 
@@ -29,7 +30,7 @@ export function checkVerdict(disk: Disk, paths: Paths): string | undefined {
   const reason =
     readReason(disk, path).replace(KIND_PREFIX, '') ||
     'its data does not match that of its cluster; replace this member';
-  return `this member stopped itself in an earlier run: ${reason}${override(path, verdictKind(disk, paths))}`;
+  return `this member stopped itself in an earlier run: ${reason}. ${PERSISTS} ${path}`;
 }
 
 /** Of the existing verdict. Throws DiskError. */
@@ -48,7 +49,7 @@ export function storeVerdict(
   const path = verdictPath(paths);
   try {
     writeMarkerFile(disk, path, `${kind}: ${reason}\n`);
-    return new Refusal(`${reason}${override(path, kind)}`);
+    return new Refusal(`${reason}. ${PERSISTS} ${path}`);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     return new Refusal(
@@ -82,11 +83,6 @@ export function removeVerdict(disk: Disk, paths: Paths): void {
 
 export function verdictPath(paths: Paths): string {
   return entryPath(paths, 'start-refused');
-}
-
-function override(path: string, kind: string): string {
-  const hasNextStep = kind === 'forced' || kind === 'restored';
-  return hasNextStep ? '' : `. To start on this data directory again, delete ${path}`;
 }
 
 function readReason(disk: Disk, path: string): string {

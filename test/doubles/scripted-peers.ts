@@ -75,6 +75,7 @@ export function assertOutcome(actual, expected, row) {
 export class ScriptedPeers {
   /** `id path` of each request. */
   asked = [];
+  announced = [];
   lines = [];
   /** Each call of `done`. */
   results = [];
@@ -100,6 +101,16 @@ export class ScriptedPeers {
     const ports = { host, log, member, askPeer, paths: PATHS };
     Object.assign(this, { peers, time, disk, host, ports });
   }
+
+  /** An `announce` after which this process responds at its peer URL, unless the test has put another there. */
+  announce = (body) => {
+    const id = /(\d+):\d+$/.exec(this.ports.member.advertisePeerUrls[0])[1];
+    this.announced.push(body);
+    this.peers = {
+      [id]: { '/members': () => ({ status: 503, body: this.announced.at(-1) }) },
+      ...this.peers,
+    };
+  };
 
   get nowMs() {
     return this.time.monotonicUs() / 1000;
@@ -152,9 +163,14 @@ export class ScriptedPeers {
     const route = this.peers[id]?.[path];
     const response = typeof route === 'function' ? route(question) : route;
     if (response === undefined) return this.time.after(1, () => done(undefined, 'refused'));
-    const { status = 200, body = '', clusterId, history, delayMs = 1 } = response;
+    const { status = 200, body = '', clusterId, history, source, delayMs = 1 } = response;
     if (delayMs > timeoutMs) return this.time.after(timeoutMs, () => done(undefined, 'timeout'));
-    const header = (name) => ({ 'x-etcd-cluster-id': clusterId, 'x-etcd-history': history })[name];
+    const header = (name) =>
+      ({
+        'x-etcd-cluster-id': clusterId,
+        'x-etcd-history': history,
+        'x-etcd-recovered-from': source,
+      })[name];
     return this.time.after(delayMs, () => done({ status, header, body: utf8(body) }));
   }
 }

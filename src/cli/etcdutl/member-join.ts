@@ -68,21 +68,22 @@ function peerUrlsOf(
   }
   const name = flags.text('name');
   const namesake = members.find((member) => name !== '' && member.name === name);
-  const stored = namesake ?? target.member(target.survey(() => undefined));
-  const prepared = target.swap.preparedPeerUrls();
-  if (stored === undefined && prepared !== undefined) return prepared;
-  const { dataDir } = target.paths;
-  const unlisted = name === '' ? '' : `, and the cluster has no member ${JSON.stringify(name)}`;
-  if (stored === undefined)
-    throw badArguments(
-      `${dataDir} does not show which member it is${unlisted}; check --data-dir, or add --peer-urls`,
-    );
-  if (name !== '' && stored.name !== '' && stored.name !== name)
-    throw badArguments(
-      `${dataDir} belongs to member ${JSON.stringify(stored.name)}; check --data-dir, or add --peer-urls`,
-    );
+  const owner = target.member(target.survey(() => undefined));
   // The URLs may have been updated while the member was down.
-  return (members.find(({ id }) => id === stored.id) ?? stored).peerUrls;
+  const listed = members.find(({ id }) => id === owner?.id);
+  const { dataDir } = target.paths;
+  const ownerName = (listed ?? owner)?.name ?? '';
+  // A restore without --name writes `default`.
+  if (name !== '' && ![name, '', 'default'].includes(ownerName))
+    throw badArguments(
+      `${dataDir} belongs to member ${JSON.stringify(ownerName)}; run the command on the directory of ${JSON.stringify(name)}. For a copy, see "Join" in docs/reference/MEMBERSHIP.md`,
+    );
+  const urls = (namesake ?? listed ?? owner)?.peerUrls ?? target.swap.preparedPeerUrls();
+  if (urls !== undefined) return urls;
+  const unlisted = name === '' ? '' : `, and the cluster has no member ${JSON.stringify(name)}`;
+  throw badArguments(
+    `${dataDir} does not show which member it is${unlisted}; if --data-dir is right, add --peer-urls`,
+  );
 }
 
 /** The result of an earlier run, on which the member has not started yet. It gets the cluster's current state. */

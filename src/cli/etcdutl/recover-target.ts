@@ -39,7 +39,7 @@ export function unusedPlaces(disk: Disk, { flags, operands }: Call): Places {
   if (!isUnused(disk, dataDir, ['member.tmp', walInData]))
     throw new Failure(
       ExitCode.error,
-      `--data-dir ${dataDir} is not empty; choose another one, or add --in-place, which keeps its files aside`,
+      `--data-dir ${dataDir} is not empty; choose another one. For --in-place, see "In place" in docs/reference/RESTORE.md`,
     );
   for (const name of operands.filter((each) => !isArchiveUrl(each))) {
     const source = pathsOfSource(disk, name);
@@ -58,7 +58,7 @@ export function newIdentity(host: Host, { flags }: Call, stored?: MemberRecord):
   const text = flags.text('initial-advertise-peer-urls') || stored?.peerUrls.join();
   if (text === undefined)
     throw badArguments(
-      'the data directory does not show which member it is; check its path, or add --name and --initial-advertise-peer-urls',
+      'the data directory does not show which member it is; if its path is right, add --name and --initial-advertise-peer-urls',
     );
   const urls = canonicalUrls(text.split(','));
   if (urls === undefined)

@@ -1239,7 +1239,7 @@ const changed = (changes, options = {}) =>
       {
         result: 'unverified at 2 from the database + 0',
         doubts: [
-          'this member stopped itself in an earlier run: another history. To start on this data directory again, delete /data/member/start-refused',
+          'this member stopped itself in an earlier run: another history. Later starts on this data are refused until you delete /data/member/start-refused',
         ],
       },
     ],

@@ -52,7 +52,13 @@ class Machine extends ScriptedPeers {
 
   begin(options = {}) {
     const member = { ...this.ports.member, ...options };
-    const ports = { ...this.ports, member, metrics: newMemberMetrics(), onFatal: this.done };
+    const ports = {
+      ...this.ports,
+      announce: options?.advertisePeerUrls ? undefined : this.announce,
+      member,
+      metrics: newMemberMetrics(),
+      onFatal: this.done,
+    };
     return boot(ports, (refusal, booted) => this.done(refusal ?? booted));
   }
 

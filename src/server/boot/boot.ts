@@ -100,7 +100,7 @@ export interface Booted {
 }
 
 export interface BootRefusal {
-  readonly kind: Finding['kind'] | 'bootstrap';
+  readonly kind: Finding['kind'] | 'bootstrap' | 'second-cluster';
   /** One line that says why the member does not start. */
   readonly message: string;
   readonly remedy?: string | undefined;
@@ -329,7 +329,7 @@ class Boot {
     repairMembership(this.v2Store, membership, log);
     const resume = (isForced: boolean): void => {
       const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
-      if (typeof forced === 'string') this.refuse(forced, { kind: 'unsafe-force' });
+      if (typeof forced === 'string') this.refuse(forced, { kind: 'second-cluster' });
       else {
         this.prepare(replay);
         this.run(storeOrigin, opened, () => this.resume(opened, replay, { founding, forced }));
@@ -350,7 +350,7 @@ class Boot {
     this.opening = guardFirstStart(this.options, recovered, (refusal, loneRestore) => {
       this.loneRestore = loneRestore;
       if (refusal === undefined) this.guarded(next);
-      else this.refuse(refusal, { kind: 'stopped' });
+      else this.refuse(refusal, { kind: 'second-cluster' });
     });
     if (this.opening === undefined) next();
   }
@@ -361,11 +361,9 @@ class Boot {
       ...{ paths: this.paths, replay, revision: revisionOf(opened) },
       ...{ history: backend.history(), members: membersAfter(backend, replay) },
     };
-    this.opening = examineForce(this.options, forced, (finding) => {
-      const start = this.decide({ findings: finding ? [finding] : [], reach: undefined });
-      if (start?.isForced === false)
-        this.options.log.warn('ignoring --force-new-cluster', { reason: finding?.evidence });
-      if (start !== undefined) this.guarded(() => next(start.isForced));
+    this.opening = examineForce(this.options, forced, (result) => {
+      if (typeof result === 'string') this.refuse(result, { kind: 'second-cluster' });
+      else this.guarded(() => next(result));
     });
   }
 

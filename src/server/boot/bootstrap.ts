@@ -32,11 +32,11 @@ import { askReport, type PeerReport } from '../origin/peer-report.js';
 import { openRegistry } from './registry.js';
 import { selfJoin } from './self-join.js';
 import { openUrlRegistry } from './url-registry.js';
-import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
+import { JOIN_ADVICE, SECOND_CLUSTER_SECTION } from '../../client/admin/doctor/wording.js';
 
 const REGISTERED_REMEDY =
   'this member may have lost its data; check --data-dir, or restore a backup. A new, empty cluster needs a new discovery URL';
-const RESTORED_REMEDY = `if this member has data, check --data-dir. To add it to that cluster, ${JOIN_ADVICE}. For a new, empty cluster, stop that member first`;
+const RESTORED_REMEDY = `if --data-dir is right, ${JOIN_ADVICE}. ${SECOND_CLUSTER_SECTION}`;
 
 export function bootstrap(ports: BootstrapPorts, done: BootstrapDone): { cancel(): void } {
   const machine = new Bootstrap(ports, done);

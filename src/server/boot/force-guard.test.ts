@@ -39,10 +39,21 @@ function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, 
   const replay = { clusterId: CLUSTER_ID, nodeId: 1n, lastTerm: 2, lastIndex: 9 };
   const { history } = standingOf('origin:0 2@5 2@9');
   const forced = { paths: PATHS, replay, history, revision: 204, members: membersOf(members) };
-  const kinds = { 'needless-force': 'ignore', 'unsafe-force': 'refuse' };
-  const done = (found) =>
-    world.done({ kind: kinds[found?.kind] ?? 'force', reason: found?.evidence });
-  return { world, pending: examineForce({ ...world.ports, announce }, forced, done) };
+  let warning: string;
+  world.ports.log = {
+    ...world.ports.log,
+    warn: (_, { reason }) => {
+      warning = reason;
+    },
+  };
+  const done = (result) => {
+    if (typeof result === 'string') world.done({ kind: 'refuse', reason: result });
+    else world.done({ kind: result ? 'force' : 'ignore', reason: warning });
+  };
+  return {
+    world,
+    pending: examineForce({ ...world.ports, announce: announce ?? world.announce }, forced, done),
+  };
 }
 
 function assertDecisions(rows) {
@@ -90,20 +101,28 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       [
         'came back empty',
         { 2: quorum('1 2 3', { history: 'origin:0 2@5#1 2@30#1' }) },
-        /^refuse .*has revision 204, and the other side 10, which is older/,
+        /^refuse .*revision 204 \(entry 9 of term 2\), and the other side revision 10\..*older: stop its members\. /,
       ],
       [
         'an earlier disk image',
         { 2: quorum('1 2 3', { history: 'origin:0 2@5 2@8' }) },
-        /^refuse .*not known to continue/,
+        /^refuse .*older: stop its members/,
       ],
-      ['Go etcd', { 2: { ...quorum(), ...goPeer('1 2 3') } }, /^refuse .*not known to continue/],
+      [
+        'Go etcd',
+        { 2: { ...quorum(), ...goPeer('1 2 3') } },
+        /^refuse .*If that cluster has your data, remove the flag\. /,
+      ],
       [
         'Go etcd responds first',
         { 2: { ...quorum(), ...goPeer('1 2 3') }, 3: quorum('1 2 3', { delayMs: 50 }) },
         IGNORED,
       ],
-      ['continued without it', { 2: quorum('2 10u') }, /^refuse .*split.* on n2, a\. /],
+      [
+        'continued without it',
+        { 2: quorum('2 10u') },
+        /^refuse .*split.* \(n2, a\) has a quorum.*until you delete \S+refused/,
+      ],
     ].map(([name, peers, expected]) => [name, { peers }, expected]),
   );
 });
@@ -113,7 +132,7 @@ test('the flag is ignored only by the process that responds at the stored peer U
     ['itself', false, /^ignore/],
     ['itself', true, /^ignore/],
     ['the original', false, 'force'],
-    ['the original', true, /^refuse .*earlier start/],
+    ['the original', true, /^refuse .*earlier start.*is a copy: delete \S+forced/],
     ['another cluster', false, /^refuse .*not reachable at/],
     ['a proxy', false, /^refuse .*not reachable at/],
     ['nobody', true, /^refuse .*not reachable at/],
@@ -177,7 +196,7 @@ test('an empty marker is left if its text cannot be written', () => {
 test('with other peer URLs in its flags, a member that its quorum reaches is never forced', () => {
   for (const [isMarked, expected] of [
     [false, 'ignore'],
-    [true, 'refuse'],
+    [true, 'ignore'],
   ]) {
     const own = {};
     const announce = (body) => Object.assign(own, { '/members': { status: 503, body } });
@@ -191,28 +210,30 @@ test('a peer that is down is awaited for one election timeout', () => {
   assert.deepEqual([world.result().kind, Math.round(world.nowMs / 100)], ['force', 10]);
 });
 
-test('of two members with the flag, the one with the older log or the higher ID gives way', () => {
-  const YIELDS =
-    /^refuse .*member n\d is starting with that flag too.* 204, and the other side 7, which is older/;
-  for (const [id, position, options, expected, isAwaited] of [
-    [2, '3/5', {}, YIELDS, false],
-    [2, '2/10', {}, YIELDS, false],
-    [0, '2/9', {}, YIELDS, false],
-    [2, '2/9', {}, 'force', true],
-    [2, '2/8', {}, 'force', true],
-    [2, '1/99', {}, 'force', true],
-    [2, '3/5', MOVED, 'force', false],
-  ]) {
-    const announced = [];
-    const rival = () =>
-      world.nowMs < 9000
-        ? { status: 503, body: announced[0].replace('2/9/204', `${position}/7`) }
-        : undefined;
-    const peers = { [id]: { '/downgrade/enabled': rival } };
-    const announce = (text) => announced.push(text);
-    const { world } = start({ members: `1 ${id}`, peers, options, announce });
-    const { kind, reason = '' } = world.result();
-    assertOutcome(`${kind} ${reason}`.trim(), expected, position);
-    assert.equal(world.nowMs >= 9000, isAwaited, position);
-  }
-});
+for (const release of ['this', 'an earlier'])
+  test(`beside a forced member of ${release} release, the older log or the higher ID gives way`, () => {
+    const YIELDS =
+      /^refuse .*is starting a cluster too.* 204 .*other side revision 7 .*remove the flag and run/;
+    for (const [id, position, options, expected, isAwaited] of [
+      [2, '3/5', {}, YIELDS, false],
+      [2, '2/10', {}, YIELDS, false],
+      [0, '2/9', {}, YIELDS, false],
+      [2, '2/9', {}, 'force', true],
+      [2, '2/8', {}, 'force', true],
+      [2, '1/99', {}, 'force', true],
+      [2, '3/5', MOVED, 'force', false],
+    ]) {
+      const idText = release === 'this' ? `/${id}/c1` : '';
+      const announced = [];
+      const rival = () =>
+        world.nowMs < 9000
+          ? { status: 503, body: announced[0].replace('2/9/204/1/c1', `${position}/7${idText}`) }
+          : undefined;
+      const peers = { [id]: { '/downgrade/enabled': rival } };
+      const announce = (text) => announced.push(text);
+      const { world } = start({ members: `1 ${id}`, peers, options, announce });
+      const { kind, reason = '' } = world.result();
+      assertOutcome(`${kind} ${reason}`.trim(), expected, position);
+      assert.equal(world.nowMs >= 9000, isAwaited, position);
+    }
+  });

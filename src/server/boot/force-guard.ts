@@ -14,7 +14,6 @@ import { type DataDirPaths, entryPath } from '../../storage/datadir.js';
 import { writeMarkerFile } from '../../storage/small-file.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Question } from '../consensus/ask-member.js';
-import type { Finding } from '../examination/findings.js';
 import type { BootstrapPorts } from './join.js';
 import { findResponder, searchQuorum } from './quorum-search.js';
 import { SECOND_CLUSTER_SECTION } from '../../client/admin/doctor/wording.js';
@@ -30,20 +29,20 @@ export interface ForcedMember {
   readonly members: readonly MemberRecord[];
 }
 
-/** Calls `done` once, later. Without a finding, the flag acts. Throws DiskError. */
+/** Calls `done` once, later. A string is a refusal, and a boolean says whether the flag acts. Throws DiskError. */
 export function examineForce(
   ports: BootstrapPorts,
   { paths, replay, members, revision, history }: ForcedMember,
-  done: (finding: Finding | undefined) => void,
+  done: (result: string | boolean) => void,
 ): Question {
   const { nodeId, clusterId, lastTerm: term, lastIndex: index } = replay;
   const file = entryPath(paths, 'forced');
   const others = members.filter(({ id }) => id !== nodeId);
   const stored = members.find(({ id }) => id === nodeId)?.peerUrls ?? [];
-  const refuse = (evidence: string): void => done({ kind: 'unsafe-force', file, evidence });
   const ignore = (cause: string): void => {
-    const evidence = `${cause}. Remove the flag. To continue without the other members, stop them, delete ${file} and start with the flag again`;
-    done({ kind: 'needless-force', file, evidence });
+    const reason = `${cause}. Remove the flag. To continue without the other members, stop them, delete ${file} and start with the flag again`;
+    ports.log.warn('ignoring --force-new-cluster', { reason });
+    done(false);
   };
 
   if (others.length > 0 && ports.host.disk.stat(file) !== undefined) {
@@ -53,7 +52,7 @@ export function examineForce(
         ? `Another process serves at ${stored.join()}, so this is a copy: delete ${file} and start again`
         : `This process is not reachable at ${stored.join()}. Unless it is a copy, remove the flag`;
       if (responder === 'self') ignore(cause);
-      else refuse(`${cause}. ${step}. ${SECOND_CLUSTER_SECTION}`);
+      else done(`${cause}. ${step}. ${SECOND_CLUSTER_SECTION}`);
     });
   }
 
@@ -61,8 +60,7 @@ export function examineForce(
   const isMoved = movedUrls(ports.member, stored) !== undefined;
   const own = { kind: 'forced', id: nodeId, position, urls: stored, isMoved, history } as const;
   return searchQuorum({ ...ports, paths }, own, others, (outcome, refusal) => {
-    if (refusal !== undefined) refuse(refusal);
-    else if (outcome !== 'member') done(undefined);
+    if (outcome !== 'member') done(refusal ?? true);
     else ignore('--force-new-cluster is set, but the other members are running and have a quorum');
   });
 }

@@ -4,15 +4,14 @@
 // member as unstarted. No response proves nothing, and neither does a plain 503: that peer may be
 // loading the data of a cluster that relies on this member's earlier votes and acknowledgements.
 
-import { fromUtf8 } from '../../base/bytes.js';
 import { FOUNDER_QUESTION_MS, JOIN_RETRY_MS } from '../../base/limits.js';
 import { hex } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
 import type { RunningCluster } from '../../cluster/joining.js';
-import { BOOTSTRAPPING, type PeerAnswer } from '../../peer/ports.js';
-import { askMember, type Question } from '../consensus/ask-member.js';
+import { BOOTSTRAPPING } from '../../peer/ports.js';
+import type { Question } from '../consensus/ask-member.js';
 import { type BootstrapPorts, LOST_DATA_REMEDY } from './join.js';
-import { clusterOf } from '../origin/peer-report.js';
+import { askReport } from '../origin/peer-report.js';
 import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
 
 type Verdict =
@@ -35,12 +34,10 @@ export function awaitInitialMembers(
   const cancel = (): void => {
     for (const request of pending.values()) request.cancel();
   };
-  const parse = (response: PeerAnswer): Verdict | undefined =>
-    verdictOf(response, founding, member.advertisePeerUrls);
 
   const ask = (name: string, urls: readonly string[], lastReason: string): void => {
-    const request = askMember(asking, { urls, path: '/members' }, parse, (parsed, error) => {
-      const verdict = parsed ?? { kind: 'unknown', reason: error };
+    const request = askReport(asking, urls, (report, error) => {
+      const verdict = verdictOf(report ?? error, founding, member.advertisePeerUrls);
       if (verdict.kind === 'unstarted') {
         pending.delete(name);
         hasRunningPeer ||= verdict.isPeerRunning;
@@ -66,26 +63,19 @@ export function awaitInitialMembers(
 }
 
 function verdictOf(
-  response: PeerAnswer,
-  founding: Founding,
-  ownUrls: readonly string[],
-): Verdict | undefined {
-  if (fromUtf8(response.body) === BOOTSTRAPPING) return { kind: 'unstarted', isPeerRunning: false };
-  const running = clusterOf(response);
-  return running && runningVerdict(running, founding, ownUrls);
-}
-
-function runningVerdict(
-  { clusterId, members }: RunningCluster,
+  report: RunningCluster | string,
   founding: Founding,
   ownUrls: readonly string[],
 ): Verdict {
+  if (report === BOOTSTRAPPING) return { kind: 'unstarted', isPeerRunning: false };
+  if (typeof report === 'string') return { kind: 'unknown', reason: report.slice(0, 200).trim() };
+  const { clusterId, members } = report;
   const own = members.filter(
     ({ id, peerUrls }) => id === founding.localId || peerUrls.some((url) => ownUrls.includes(url)),
   );
   const started = own.find(({ clientUrls }) => clientUrls.length > 0);
   if (started !== undefined) {
-    const reason = `member ${hex(started.id)} has already been bootstrapped: its data is missing; check the data directory, or replace the member`;
+    const reason = `member ${hex(started.id)} has already been bootstrapped: its data is missing`;
     return { kind: 'refused', reason, remedy: LOST_DATA_REMEDY };
   }
   if (clusterId !== founding.clusterId) {

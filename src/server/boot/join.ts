@@ -18,7 +18,7 @@ import { type MemberOptions, requestTimeoutMs } from '../../config/member-option
 import type { MembershipCalls } from './membership-calls.js';
 import { askReport } from '../origin/peer-report.js';
 import { askWhetherFit } from './other-members.js';
-import { JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
+import { JOIN_ADVICE, QUORUM_LOSS_SECTION } from '../../client/admin/doctor/wording.js';
 
 export interface BootstrapPorts {
   readonly host: Host;
@@ -40,7 +40,7 @@ export interface BootstrapPorts {
 /** Once, later; a text says why the member does not start. */
 export type BootstrapDone = (result: Founding | string, remedy?: string) => void;
 
-export const LOST_DATA_REMEDY = `the cluster knows this member, but its data is missing; check --data-dir and --wal-dir. To replace the member, ${JOIN_ADVICE}; if the cluster has lost its quorum, run "etcdctl doctor" first`;
+export const LOST_DATA_REMEDY = `the cluster knows this member, but its data is missing. If --data-dir and --wal-dir are right, ${JOIN_ADVICE}. Without a quorum, ${QUORUM_LOSS_SECTION}`;
 
 /** `told`: everybody in the flags, us included. `done` once, later; a text says why not. */
 export function joinCluster(
@@ -150,11 +150,8 @@ class Joining {
     }
     // It has voted and promised before, and knows nothing of it. (etcd takes it, and may die.)
     if (local.clientUrls.length > 0 && local.id !== this.ports.startedAs) {
-      this.end(
-        `member ${hex(local.id)} has already been bootstrapped: its data is missing, so ` +
-          'remove it from the cluster and add it again',
-        LOST_DATA_REMEDY,
-      );
+      const reason = `member ${hex(local.id)} has already been bootstrapped: its data is missing`;
+      this.end(reason, LOST_DATA_REMEDY);
       return;
     }
     if (member.readReplica !== undefined && !local.isLearner) {

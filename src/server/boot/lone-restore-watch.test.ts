@@ -31,7 +31,8 @@ function watch(peers, restore = {}) {
     memberCount: () => 1,
     onFatal: (error) => world.done(error.message),
   };
-  const urls = { storedUrls: [urlOf(1)], listedUrls: [urlOf(2)], keyRevision: 7, ...restore };
+  const position = { clusterId: '', term: 1, index: 1, revision: 7 };
+  const urls = { kind: 'serving', urls: [urlOf(1)], otherUrls: [urlOf(2)], position, ...restore };
   return { world, ports, pending: watchLoneRestore(ports, urls) };
 }
 
@@ -55,7 +56,7 @@ test('a quorum that lacks the restored data is only reported, once', () => {
   world.time.advance(100);
   world.assertIdle();
   assert.deepEqual(world.results, []);
-  assert.match(world.lines.at(-1), /cluster c1 .* lacks its data/);
+  assert.match(world.lines.at(-1), /cluster c1 .* data is older/);
 
   const compacted = { status: 400, body: 'mvcc: required revision has been compacted' };
   for (const response of [{ body: '{}' }, compacted, { body: '{}', delayMs: 50_000 }])
@@ -71,7 +72,10 @@ test('a peer that reports its revision computes no hash', () => {
   const world = at(6);
   world.time.advance(100);
   assert.deepEqual(world.results, []);
-  assert.match(world.lines.join(), /may have writes of its own.*member join"$/);
+  assert.match(
+    world.lines.join(),
+    /may have writes that the other lacks.*older: stop its members\. /,
+  );
 });
 
 test('a failed hash is repeated after five seconds, and a hung one delays no other peer', () => {
@@ -80,7 +84,7 @@ test('a failed hash is repeated after five seconds, and a hung one delays no oth
     [{ delayMs: 700_000 }, 1],
   ]) {
     const peers = { 2: { ...quorumOf('1 2'), [HASH]: response } };
-    const { world } = watch(peers, { listedUrls: [2, 3].map(urlOf) });
+    const { world } = watch(peers, { otherUrls: [2, 3].map(urlOf) });
     world.time.advance(10_000);
     assert.equal(world.asked.filter((request) => request.endsWith(HASH)).length, count);
     assert.deepEqual(world.results, []);
@@ -115,7 +119,7 @@ test('it names its configured address five times a second, also beside a hung pe
     2: { [READ]: ({ headers }) => void named.push(headers.join()) },
     3: { [READ]: { delayMs: 60_000 } },
   };
-  const { world } = watch(peers, { configuredUrls: [urlOf(4)], listedUrls: [2, 3].map(urlOf) });
+  const { world } = watch(peers, { urls: [urlOf(4)], otherUrls: [2, 3].map(urlOf) });
   world.time.advance(1999);
   assert.deepEqual(named, Array(10).fill(`X-Peerurls,${urlOf(4)}`));
   assert.equal(world.asked.length, 11);
@@ -137,4 +141,11 @@ test('it ends with a second member, after an hour, and at a stop', () => {
     const stopped = watch({ 2: { ...quorumOf('1 2'), [path]: { delayMs: 1000 } } });
     stopped.world.assertCancels(stopped.pending, 100);
   }
+});
+
+test('a copy whose original starts later serves on, and stops asking', () => {
+  const { world } = watch({ 1: quorumOf('1 2'), 2: quorumOf('1 2') });
+  world.time.advance(100);
+  world.assertIdle();
+  assert.deepEqual([world.results, world.lines], [[], []]);
 });

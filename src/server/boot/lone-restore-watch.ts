@@ -6,15 +6,13 @@
 // It does not stop for a cluster that lacks the restored data, which would leave the clients with none.
 
 import { PEER_REDIAL_MS } from '../../base/limits.js';
-import type { ClusterId } from '../../base/units.js';
 import { hasAddress } from '../../cluster/predecessors.js';
 import type { TimerHandle } from '../../host/host.js';
-import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
 import type { Question } from '../consensus/ask-member.js';
 import { askHash, HASH_TIMEOUT_MS } from '../maintenance/peer-hashes.js';
 import type { PeerReport } from '../origin/peer-report.js';
-import type { BootstrapPorts } from './join.js';
+import type { Booted, BootOptions } from './boot.js';
 import { askQuorum, findResponder } from './quorum-search.js';
 import { secondClusterText } from './second-cluster-messages.js';
 import { decideBeside, type Outcome } from './second-cluster-rule.js';
@@ -27,11 +25,8 @@ const DURATION_MS = 3_600_000;
 /** A failed hash is logged, and may have been costly for the peer. */
 const HASH_RETRY_MS = 5000;
 
-interface WatchPorts extends BootstrapPorts {
-  readonly paths: DataDirPaths;
-  readonly clusterId: ClusterId;
+interface WatchPorts extends BootOptions, Pick<Booted, 'paths' | 'clusterId'> {
   readonly memberCount: () => number;
-  readonly onFatal: (error: Error) => void;
 }
 
 export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Question {

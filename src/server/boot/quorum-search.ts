@@ -9,7 +9,7 @@ import { hex } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import type { PeerAnswer, PeerQuestion } from '../../peer/ports.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
-import { storeVerdict, verdictPath } from '../../storage/verdict-file.js';
+import { storeVerdict } from '../../storage/verdict-file.js';
 import { type Asking, askMember, type Question } from '../consensus/ask-member.js';
 import { askReport, clusterOf, LOADING, type PeerReport } from '../origin/peer-report.js';
 import type { BootstrapPorts } from './join.js';
@@ -65,12 +65,11 @@ export function searchQuorum(
   };
   const act = (rival: Rival, responder?: Responder): void => {
     const outcome = decideBeside(own, rival, responder);
+    const text = secondClusterText(own, rival, outcome);
+    const kind = isForced ? 'unsafe' : 'restored';
     if (outcome === 'copy' || outcome === 'member') done(outcome);
-    else if (listedUrlsOf(own, rival)) done(outcome, secondClusterText(own, rival, outcome));
-    else {
-      const text = secondClusterText(own, rival, outcome, verdictPath(paths));
-      done(outcome, storeVerdict(host.disk, paths, text, isForced ? 'forced' : 'restored').message);
-    }
+    else if (listedUrlsOf(own, rival)) done(outcome, text);
+    else done(outcome, storeVerdict(host.disk, paths, text, kind).message);
   };
   const beside = (report: PeerReport): Question => {
     const urls = listedUrlsOf(own, report) ?? own.urls;

@@ -44,9 +44,11 @@ function replacementError(
   alive: ReadonlySet<MemberRecord>,
 ): string | undefined {
   const prefix = `refusing to replace ${describeMember(old)}`;
-  if (alive.has(old)) return `${prefix}: it is still running; stop it first`;
+  if (alive.has(old))
+    return `${prefix}: it is still running; stop it first if this member is to take its place. For a copy, see "Join" in docs/reference/MEMBERSHIP.md`;
   if (old.isLearner || alive.size > voters.length / 2) return undefined;
-  return `${prefix}: only ${alive.size} of ${voters.length} voters respond, which is not a quorum; start the others first`;
+  const step = voters.length > 1 ? 'start the others first' : 'check its URL with "etcdctl doctor"';
+  return `${prefix}: only ${alive.size} of ${voters.length} voters respond, which is not a quorum; ${step}`;
 }
 
 export function describeMember({ id, name, peerUrls }: MemberRecord): string {

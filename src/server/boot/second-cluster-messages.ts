@@ -3,7 +3,7 @@
 import { hex } from '../../base/units.js';
 import { JOIN_ADVICE, SECOND_CLUSTER_SECTION } from '../../client/admin/doctor/wording.js';
 import type { DataPosition } from '../../cluster/restore-source.js';
-import type { Claim, Outcome, Rival } from './second-cluster-rule.js';
+import { type Claim, listedUrlsOf, type Outcome, type Rival } from './second-cluster-rule.js';
 
 const CAUSES = {
   forced: '--force-new-cluster would split the cluster',
@@ -12,26 +12,24 @@ const CAUSES = {
   serving: 'this restored member serves as a second cluster',
 };
 
-/** `file` has the stored refusal, if there is one. */
-export function secondClusterText(own: Claim, rival: Rival, outcome: Outcome, file = ''): string {
+export function secondClusterText(own: Claim, rival: Rival, outcome: Outcome): string {
   const [who, theirs] = describe(rival);
   const positions = `This member has ${positionText(own.position)}, and the other side ${theirs}`;
-  const step = stepText(own, rival, outcome, file);
+  const step = stepText(own, rival, outcome);
   return `${CAUSES[own.kind]}: ${who}. ${positions}. Each side may have writes that the other lacks. ${step}. ${SECOND_CLUSTER_SECTION}`;
 }
 
-function stepText(own: Claim, rival: Rival, outcome: Outcome, file: string): string {
+function stepText(own: Claim, rival: Rival, outcome: Outcome): string {
   const isForced = own.kind === 'forced';
-  const unblock = file && `, and then delete ${file}`;
-  if (outcome === 'has-newer-data')
-    return `That cluster's data is older: stop its members${unblock}`;
+  if (outcome === 'has-newer-data') return "That cluster's data is older: stop its members";
   if (outcome === 'maybe-copy') {
-    const flag = isForced ? `its own peer URL${unblock}` : '--restore-check=false';
+    const flag = isForced ? 'its own peer URL' : '--restore-check=false';
     return `This process is not reachable at its peer URL. If it is a copy, give it ${flag}`;
   }
   const isUnknown = 'members' in rival && rival.standing === undefined;
   const goal = isUnknown ? 'If that cluster has your data' : 'To continue with the other side';
-  if (isForced) return `${goal}, remove the flag${file && ` and ${JOIN_ADVICE}`}`;
+  if (listedUrlsOf(own, rival)) return `${goal}, remove the flag`;
+  if (isForced) return `${goal}, remove the flag and ${JOIN_ADVICE}`;
   if (!own.isMoved) return `${goal}, ${JOIN_ADVICE}`;
   // A member that was restored with the same default flags is listed at an address that it does not have.
   const isAlone = 'url' in rival || rival.members.length === 1;

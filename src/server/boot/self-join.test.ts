@@ -183,7 +183,7 @@ test("the cluster's database and learner limit are checked before any change", (
     ['unknown size', '2 3', { database, fails: { size: 'down' } }, /^refuse: .*database: down/],
     ['lower limit', '1 2 3 4l', { ...limit, reportedLimit: 1 }, /^refuse: it accepts fewer/],
     ['lower limit with a place', '2 3 4l', { ...limit, reportedLimit: 2 }, 'add, start 9'],
-    ['higher limit', '2 3 4l', { reportedLimit: 2 }, /^refuse: .*=1 is reached.*members$/],
+    ['higher limit', '2 3 4l', { reportedLimit: 2 }, /^refuse: .*=1 is reached.*members\. /],
     ['the first learner asks nobody', '2 3', { fails: { limit: 'down' } }, 'add, start 9'],
   ]);
   for (const [quotaBackendBytes, warnings] of [
@@ -203,7 +203,8 @@ test('member join matches a given name, and leaves the peer checks to the first 
     ['by name', changed('4 2 3', { name: 'n1' }), command, 'remove 4, add, start 9'],
     ['no name', '4u 2 3', { ...command, name: '' }, 'add, start 9'],
     ['no peer responds', '2 3', { ...command, peers: {} }, 'add, start 9'],
-    ['at the limit', '2 3 4l', command, /^refuse: .*pass it to this command$/],
+    ['beside a prepared join', '2 3 4lu', command, /^refuse: .*first start the unstarted one/],
+    ['at the limit', '2 3 4l', command, /^refuse: .*raise it on all members.*"The learner limit"/],
     ['not root', '2 3', { ...command, fails: denied }, /^refuse: .*denied; it needs a user/],
   ]);
 });

@@ -35,7 +35,6 @@ const CREDENTIAL_ERRORS: readonly string[] = [
   Errors.userNotFound.message,
   Errors.permissionDenied.message,
 ];
-const COMMAND_LIMIT = '. If they have a higher limit and do not report it, pass it to this command';
 const SAME_LIMIT = 'set the same --max-learners on all members';
 
 /** For a join that has its own `membershipCalls`. */
@@ -229,18 +228,13 @@ class SelfJoin {
   }
 
   private ifAdmissible(others: readonly MemberRecord[], next: () => void): void {
-    const { member, isCommand } = this.ports;
+    const { member } = this.ports;
     const learners = others.filter(({ isLearner }) => isLearner);
     const check = (reported = member.learnersMax): void => {
       const learnersMax = Math.min(member.learnersMax, reported);
       if (learners.length < learnersMax) this.ifFit(others, next);
       else if (reported < member.learnersMax) this.refuseLimit();
-      else {
-        this.retry(
-          `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ` +
-            `unless a learner is about to be promoted, raise it on all members${isCommand ? COMMAND_LIMIT : ''}`,
-        );
-      }
+      else this.retry(learnerLimitText(learners, learnersMax));
     };
     const { learnerLimit } = this.calls;
     if (learners.length === 0 || learnerLimit === undefined) check();
@@ -343,4 +337,11 @@ class SelfJoin {
     this.cancel();
     done?.(result);
   }
+}
+
+function learnerLimitText(learners: readonly MemberRecord[], learnersMax: number): string {
+  const step = learners.some(({ name }) => name === '')
+    ? 'first start the unstarted one'
+    : 'unless a learner is about to be promoted, raise it on all members';
+  return `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ${step}. For other cases, see "The learner limit" in docs/reference/MEMBERSHIP.md`;
 }

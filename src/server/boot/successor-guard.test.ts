@@ -33,6 +33,7 @@ function start(
     isInPlace = true,
     isRestored = false,
     source = '',
+    recoveredFrom = {},
     ...options
   } = {},
 ) {
@@ -41,11 +42,16 @@ function start(
     members: memberJson({ ...membersOf('1')[0], id: 5n }),
     members_removed: JSON.stringify({ clusterPeerURLs: old.map(urlOf) }),
     'cluster/restoredFromPeerURLs': source ? utf8(source) : undefined,
+    'cluster/recoveredFrom': utf8(JSON.stringify(recoveredFrom)),
   };
   const backend = {
     scan: (bucket, _from, _to, visit) => visit('1', utf8(values[bucket])),
     get: (bucket, key) => values[`${bucket}/${key}`],
+    consistentIndex: () => 100,
+    consistentTerm: () => (isRestored ? 1 : 2),
   };
+  const opened = { backend, records: { newestMain: 100, index: { newestMain: 7 } } };
+  world.ports.announce = world.announce;
   world.ports.dialingUrls = new Set();
   const replay = { nodeId: 5n, lastTerm, lastIndex: 100 };
   world.disk.makeDirectory(PATHS.memberDir);
@@ -53,7 +59,7 @@ function start(
     world,
     pending: guardFirstStart(
       world.ports,
-      { paths: PATHS, replay, backend, isInPlace, isRestored, keyRevision: 7 },
+      { paths: PATHS, replay, opened, isInPlace },
       (refusal, loneRestore) => {
         world.loneRestore = loneRestore;
         world.done(refusal);
@@ -67,19 +73,18 @@ test('a later start, a clone and --restore-check=false ask nobody', () => {
     assert.equal(start({ 2: QUORUM }, settings).pending, undefined);
 });
 
-test('a quorum or a later recovery is refused, with a verdict', () => {
+test('a quorum or a later recovery of 0.8.0 is refused, with a verdict', () => {
   for (const [name, peer, expected] of [
     ['down', undefined, undefined],
     ['no quorum', { '/downgrade/enabled': { delayMs: 60_000 } }, undefined],
     ['quorum', QUORUM, /cluster c1 \(n1, n2, 3\) has a quorum/],
-    ['later recovery', announcing('1/101/0/6'), /10.0.0.2:2380 was recovered too/],
-    ['lower ID at the same index', announcing('1/100/0/4'), /was recovered too/],
-    ['another address of this process', announcing('1/100/0/5'), undefined],
+    ['later recovery', announcing('1/101/0/6'), /10.0.0.2:2380 is starting a cluster too/],
+    ['lower ID at the same index', announcing('1/100/0/4'), /is starting a cluster too/],
   ]) {
     const { world } = start({ 2: peer }, { old: [1, 2] });
     assertOutcome(world.result(), expected, name);
     assertOutcome(world.read('/data/member/start-refused'), expected, name);
-    assert.ok(world.asked.every((request) => request.startsWith('2 ')));
+    assert.ok(!world.asked.includes('1 /downgrade/enabled'));
   }
 });
 
@@ -88,7 +93,10 @@ test('a restored member without predecessors asks an --initial-cluster that list
     const initialCluster = new Map(ids.map((id) => [`n${id}`, [urlOf(id)]]));
     return start({ 2: QUORUM }, { old: [], isRestored, initialCluster });
   };
-  assert.match(among([1, 2], true).world.result(), /has a quorum.*data directory\. To continue/);
+  assert.match(
+    among([1, 2], true).world.result(),
+    /has a quorum.*data directory\. For other cases/,
+  );
   assert.equal(among([1, 2], false).pending, undefined);
   for (const { world } of [among([2, 3], true), among([1], true)])
     assert.deepEqual([world.result(), world.asked], [undefined, []]);
@@ -117,15 +125,15 @@ test('it waits half a second for members that dial it, and asks them', () => {
 
 test('a lone restore does not take another with the same member ID for itself', () => {
   const restored = { old: [], isRestored: true, source: [1, 2].map(urlOf).join() };
-  assert.match(start({ 2: announcing('1/100/0/5') }, restored).world.result(), /recovered too/);
+  assert.match(start({ 2: announcing('1/100/0/5') }, restored).world.result(), /a cluster too/);
 });
 
 test('the refusal warns of a quorum that may have started empty', () => {
   const at = (revision) => reportingPeer('1 2', standingOf('', { revision }));
   for (const [peer, expected] of [
-    [at(6), /address\. Its revision 6 is below 7, so it lacks.*empty\. To continue.*To give up/],
-    [at(7), /address\. First check its data[^.]*\. To keep/],
-    [QUORUM, /address\. First check its data[^.]*\. To keep/],
+    [at(6), /revision 7, and the other side revision 6\..*stop its members\. .*until you delete/],
+    [at(7), /To continue with the other side, run "etcdctl member join"/],
+    [QUORUM, /does not report its revision.*If that cluster has your data, run/],
   ])
     assert.match(start({ 2: { ...QUORUM, ...peer } }).world.result(), expected);
 });
@@ -144,19 +152,16 @@ test('a stop ends the wait and the search', () => {
 
 test('only a member without predecessors continues to ask while it serves', () => {
   const source = [1, 2].map(urlOf).join();
-  const lone = {
-    storedUrls: [urlOf(1)],
-    configuredUrls: undefined,
-    listedUrls: [urlOf(2)],
-    keyRevision: 7,
-  };
+  const lone = { kind: 'serving', urls: [urlOf(1)], otherUrls: [urlOf(2)] };
   for (const [old, expected] of [
     [[], lone],
     [[1], undefined],
     [[1, 2], undefined],
   ]) {
     const { world } = start({}, { old, source, isRestored: true });
-    assert.deepEqual([world.result(), world.loneRestore], [undefined, expected]);
+    assert.equal(world.result(), undefined);
+    const { kind, urls, otherUrls } = world.loneRestore ?? {};
+    assert.deepEqual(kind && { kind, urls, otherUrls }, expected);
   }
 });
 
@@ -167,7 +172,7 @@ test('only a URL that may come from the directory must match the flags', () => {
 });
 
 test('it waits until an earlier recovery has given way', () => {
-  for (const position of ['1/99/0/4', '1/100/0/6']) {
+  for (const position of ['1/99/0/4', `1/100/0/${2 ** 32}`, '9/999/6/4/']) {
     const { world } = start({ 2: announcing(position) });
     world.time.advance(10_000);
     assert.deepEqual(world.results, []);
@@ -183,6 +188,53 @@ test('predecessors count before --initial-cluster', () => {
 
 test('the advice to join names the configured peer URL if the directory has another', () => {
   const { world } = start({ 2: QUORUM }, { advertisePeerUrls: [urlOf(4)], isInPlace: false });
-  assert.match(world.result(), /with --peer-urls http:..10.0.0.4:2380\..*correct its peer URL/);
+  assert.match(world.result(), /with --peer-urls http:..10.0.0.4:2380\. For/);
+  for (const peer of [announcing('1/1/8/4/'), { ...QUORUM, ...goPeer('2') }]) {
+    const alone = start({ 2: peer }, { advertisePeerUrls: [urlOf(4)], isInPlace: false }).world;
+    assert.match(alone.result(), /2380, once "etcdctl doctor" accepts/);
+  }
   assert.doesNotMatch(start({ 2: QUORUM }).world.result(), /peer.URL/i);
+});
+
+test('another address of this process is no rival', () => {
+  const own = { '/downgrade/enabled': () => ({ status: 503, body: world.announced[0] }) };
+  const { world } = start({ 2: own });
+  assert.equal(world.result(), undefined);
+});
+
+const SOURCE = { clusterId: 'c1', term: 2, index: 30, revision: 7, startRevision: 100 };
+
+test('it gives way to the newest source, and names both positions', () => {
+  for (const [newest, other] of ['23', '32']) {
+    const peers = { [newest]: announcing('3/20/5/9/c1'), [other]: announcing('2/31/8/9/c1') };
+    const refusal = start(peers, { recoveredFrom: SOURCE }).world.result();
+    assert.ok(refusal.includes(`the member at ${urlOf(newest)} is starting`), refusal);
+    assert.match(
+      refusal,
+      /revision 7 \(entry 30 of term 2\), .* revision 5 \(entry 20 of term 3\)/,
+    );
+  }
+});
+
+test('the source of an earlier recovery is not its position', () => {
+  const { world } = start({ 2: QUORUM }, { recoveredFrom: { ...SOURCE, startRevision: 50 } });
+  assert.match(world.result(), /This member has revision 7, and/);
+});
+
+test('a running recovery counts by its source, not by its raised revision', () => {
+  const peer = reportingPeer('2', standingOf('', { revision: 101 }));
+  peer['/members'].source = JSON.stringify({ ...SOURCE, index: 29, revision: 6 });
+  const { world } = start({ 2: { ...QUORUM, ...peer } }, { recoveredFrom: SOURCE });
+  assert.match(world.result(), /revision 101, recovered from revision 6 .*older: stop its members/);
+});
+
+test('a copy starts beside its running original, and asks no further', () => {
+  const source = [1, 2].map(urlOf).join();
+  for (const old of [[], [1, 2]]) {
+    const { world } = start({ 1: QUORUM, 2: QUORUM }, { old, source, isRestored: true });
+    assert.deepEqual([world.result(), world.loneRestore], [undefined, undefined]);
+  }
+  const { world } = start({ 1: {}, 2: QUORUM });
+  assert.match(world.result(), /If it is a copy, give it --restore-check=false\. /);
+  assert.match(world.read('/data/member/start-refused'), /^restored: /);
 });

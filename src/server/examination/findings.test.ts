@@ -23,8 +23,6 @@ test('without damage, the first refusal wins over everything that can heal', () 
     [['unusable'], 'refuse', 'unusable'],
     [['stopped'], 'refuse', 'stopped'],
     [['outdated-database', 'mismatched'], 'refuse', 'mismatched'],
-    [['unsafe-force'], 'refuse', 'unsafe-force'],
-    [['needless-force'], 'start'],
   ]) {
     const decision = decisionOf(findings, 'complete', true);
     const actual = decision.heals?.length > 0 ? 'heal' : decision.kind;
@@ -68,15 +66,6 @@ test('only the database is replaced if the WAL is known to be complete', () => {
       damage,
     });
   }
-});
-
-test('the force flag acts unless it is needless', () => {
-  const isForced = (forceNewCluster, ...kinds) =>
-    decide({ findings: kinds.map((kind) => ({ kind })) }, { forceNewCluster }).isForced;
-  assert.deepEqual(
-    [isForced(true), isForced(true, 'needless-force'), isForced(false)],
-    [true, false, false],
-  );
 });
 
 test('a plan is resumed before anything else, until its files have moved', () => {

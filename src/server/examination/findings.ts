@@ -13,10 +13,6 @@ const EFFECTS = {
   incompatible: 'refuse',
   /** The database belongs to another log than this WAL. */
   mismatched: 'refuse',
-  /** --force-new-cluster might split the cluster. */
-  'unsafe-force': 'refuse',
-  /** --force-new-cluster is set, but the member starts as usual. */
-  'needless-force': 'note',
   /** The member has begun to replace itself. */
   replacing: 'note',
   damaged: 'damage',
@@ -52,7 +48,7 @@ export interface Findings {
 
 export type Decision =
   /** The member first deals with `heals`, from its own files. */
-  | { readonly kind: 'start'; readonly heals: readonly Finding[]; readonly isForced: boolean }
+  | { readonly kind: 'start'; readonly heals: readonly Finding[] }
   /** `part` is replaced from the cluster. */
   | { readonly kind: 'repair'; readonly part: DamagedPart; readonly damage: Damage }
   | { readonly kind: 'replace'; readonly plan: ReplacementPlan }
@@ -66,7 +62,6 @@ export type Decision =
 
 export interface DecisionFlags {
   readonly autoRepair: boolean;
-  readonly forceNewCluster?: boolean;
   /** This start carries out the plan of a `replacing` finding. */
   readonly isReplacing?: boolean;
 }
@@ -87,11 +82,8 @@ export function decide({ findings, reach }: Findings, flags: DecisionFlags): Dec
       reason: refusal.evidence,
       remedy: refusal.remedy,
     };
-  if (damage === undefined) {
-    const isNeedless = findings.some(({ kind }) => kind === 'needless-force');
-    const heals = findings.filter(({ kind }) => EFFECTS[kind] === 'heal');
-    return { kind: 'start', heals, isForced: flags.forceNewCluster === true && !isNeedless };
-  }
+  const heals = findings.filter(({ kind }) => EFFECTS[kind] === 'heal');
+  if (damage === undefined) return { kind: 'start', heals };
   if (!flags.autoRepair) return { kind: 'refuse', cause: 'damaged', reason: damage.detail, damage };
   // A member keeps its ID only with a WAL that is known to be complete.
   return { kind: 'repair', part: reach?.state === 'complete' ? damage.part : 'log', damage };

@@ -495,8 +495,8 @@ test('a voter that has not responded is awaited for one election timeout', () =>
 
 test('lost entries at another address are reported as those of a copy', () => {
   for (const [members, host, advice] of [
-    ['1 2', '10.0.0.1', /being reverted/],
-    ['2 3', '10.0.0.9', /being reverted/],
+    ['1 2', '10.0.0.1', /return to a disk image/],
+    ['2 3', '10.0.0.9', /return to a disk image/],
     ['1 2', '10.0.0.9', /member at http:..10.0.0.1:2380 .* may be a copy/],
   ]) {
     const member = new Member(SERVED, members, { advertisePeerUrls: [`http://${host}:2380`] });

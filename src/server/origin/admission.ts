@@ -207,7 +207,7 @@ export class Admission {
     const reason = this.obstacles().join('; ');
     const isWaiting = reason !== '' && !this.local.hasHadLeader && this.awaitsNewerData();
     if (isWaiting && !this.wasWaiting)
-      this.ports.log.warn(texts.WAITING, { reason, hint: texts.WAITING_HINT });
+      this.ports.log.warn(texts.WAITING, { reason, hint: texts.CONFLICT_HINT });
     this.wasWaiting = isWaiting;
   }
 

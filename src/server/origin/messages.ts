@@ -1,20 +1,21 @@
 // What members of different histories say to the operator.
 
-import { HISTORIES_SECTION, JOIN_ADVICE } from '../../client/admin/doctor/wording.js';
-
-const CHOICE = `Run etcdctl doctor with the endpoints of all members, or ${HISTORIES_SECTION}`;
+import {
+  HISTORIES_SECTION,
+  JOIN_ADVICE,
+  RECOVERY_PAGE,
+} from '../../client/admin/doctor/wording.js';
 
 export const CONFLICT = 'a peer has another history, so no Raft messages are exchanged with it';
 export const CONFLICT_ENDED = 'a peer of another history has stopped or changed';
-export const CONFLICT_HINT = `No data was changed. ${CHOICE}`;
+export const CONFLICT_HINT = `No data was changed. Run etcdctl doctor with the endpoints of all members. For the choice, ${HISTORIES_SECTION}`;
 export const WAITING = 'not electing a leader, because a peer may have newer data';
-export const WAITING_HINT = `If that peer has a quorum, stop this member and ${JOIN_ADVICE} to keep the peer's data. To keep it without a quorum, first stop the waiting members, then that peer, and run etcdutl recover on its data directory. To give up its writes, stop it, also if it is a read replica. ${CHOICE}`;
 export const MAYBE_UNRESTORED = `one of them may have the data from before the restore (if both were restored, start the other members, or use --restore-check=false)`;
 export const UNCOMPARED = 'waiting to compare the restored data with a peer';
 export const UNCOMPARED_HINT =
   'Start that member. If it runs and has the same data, --restore-check=false skips the comparison';
 
-const REMEDY = `This data directory may have writes that the others lack. ${CHOICE}. If the others have the right data, ${JOIN_ADVICE}; otherwise stop them`;
+const REMEDY = `This data directory may have writes that the others lack. If the others have the right data, ${JOIN_ADVICE}. For other cases, see "A member refuses to restart" in ${RECOVERY_PAGE}`;
 
 export function revisionsText(own: number, theirs: number | undefined): string {
   if (theirs === undefined) return `this member has revision ${own}`;
@@ -33,18 +34,12 @@ interface Loss {
 }
 
 export function lostEntriesText(loss: Loss): string {
-  return (
-    `${outOfRangeText(loss)} This member lacks entries that it acknowledged to leader ${loss.leader}. ${REMEDY}. ` +
-    'If all members are being reverted to disk images, finish that first, and then start each on its reverted directory'
-  );
+  return `${outOfRangeText(loss)} This member lacks entries that it acknowledged to leader ${loss.leader}, as after a return to a disk image. ${REMEDY}`;
 }
 
 export function outdatedCopyText(loss: Loss, storedUrls: readonly string[]): string {
-  return (
-    `${outOfRangeText(loss)} This data directory lacks entries that the member at ${storedUrls.join()} acknowledged to leader ${loss.leader}, ` +
-    `so it may be a copy. Leave that cluster running. To make a separate cluster of a copy, run etcdutl recover on it, or start this copy with --force-new-cluster. ` +
-    `If that member has moved here, ${JOIN_ADVICE}, with --name and --peer-urls`
-  );
+  const cause = `This data directory lacks entries that the member at ${storedUrls.join()} acknowledged to leader ${loss.leader}, so it may be a copy`;
+  return `${outOfRangeText(loss)} ${cause}. To make a separate cluster of it, start this copy with --force-new-cluster. For other cases, see "Copies of a member" in docs/reference/RESTORE.md`;
 }
 
 export function misappliedText(peer: string): string {

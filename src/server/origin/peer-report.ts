@@ -43,7 +43,7 @@ export function askReport(
     const cluster = clusterOf(response);
     const standing = parseStanding(response.header(HISTORY_HEADER.toLowerCase()));
     const source = parseRecoverySource(response.header(SOURCE_HEADER));
-    return cluster && { ...cluster, standing, source };
+    return cluster && { ...cluster, standing, ...(source && { source }) };
   };
   const question = { urls, path: '/members', headers: [[HISTORY_HEADER, '?']] } as const;
   return askMember(asking, question, parse, done);

@@ -56,14 +56,14 @@ const STARTS: readonly Row<Start>[] = [
     afterUnequalRestore,
   ],
   [
-    /would split the cluster: the other members have a quorum/,
+    /would split the cluster(: the other members have a quorum|.*(remove the flag|stop its members)\. (?!.*you delete))/,
     ({ host }) => [start(host, { edit: without('force-new-cluster') })],
   ],
   [
     /recovered with another peer URL/,
     ({ host }) => [start(host, { once: { 'restore-check=false': true } })],
   ],
-  [/(?:would start|serves as) a second cluster.*delete (\S+)/, keepRecovery],
+  [/(?:would start|serves as) a second cluster/, keepRecovery],
   [/would split the cluster|removed from the cluster during its repair/, joinAgain],
   [/--auto-repair cannot proceed.*(member join|move this directory aside)/, afterRefusedRepair],
   [/start this one with --auto-repair/, afterDamage],
@@ -72,7 +72,7 @@ const STARTS: readonly Row<Start>[] = [
     replaceIfQuorum,
   ],
   [/pass --join-replace if its disk is lost/, replaceIfQuorum],
-  [/To start on this data directory again, delete (\S+)/, afterVerdict],
+  [/Later starts on this data are refused until you delete (\S+)/, afterVerdict],
   [
     /check --join, or delete the directory/,
     ({ host, again }) => [{ kind: 'delete', host, path: host.dataDir }, again],
@@ -223,12 +223,13 @@ async function joinAgain({ world, host }: Refusal<Start>): Promise<Remedy> {
   return rejoin(world, host, { edit: without('force-new-cluster') });
 }
 
-/** The operator has chosen the recovered data. */
-function keepRecovery({ world, host, match }: Refusal<Start>): Remedy {
+/** The operator has chosen the recovered data, as in "The old members are back". */
+function keepRecovery({ world, host }: Refusal<Start>): Remedy {
   const old = world.hosts.filter(
     (one) => one !== host && one.directory.origin !== host.directory.origin,
   );
-  return [...old.map(stop), { kind: 'delete', host, path: match[1] }, start(host)];
+  const path = `${host.dataDir}/member/start-refused`;
+  return [...old.map(stop), { kind: 'delete', host, path }, start(host)];
 }
 
 function withItsData({ host }: Refusal<Start>): Remedy {

@@ -88,7 +88,7 @@ for (const original of ['runs', 'is stopped'])
     if (original === 'is stopped') {
       clone.start();
       await clone.refuses(/stopped itself in an earlier run/);
-      assert.match(clone.log, /may be a copy. Leave that cluster running/);
+      assert.match(clone.log, /may be a copy. To make a separate cluster of it/);
     }
     await stage.start([clone], FORCE);
     await clone.stop();
@@ -130,7 +130,7 @@ story('machines that were reverted one after another serve as the message says',
   for (const host of [first, second]) {
     host.start();
     await host.refuses(/stopped itself in an earlier run/);
-    assert.match(host.log, /If all members are being reverted/);
+    assert.match(host.log, /return to a disk image.*A member refuses to restart/);
     host.machine.remove(/delete ([\w/-]+)/.exec(host.log)[1]);
     host.start();
   }

@@ -93,7 +93,7 @@ story('a second member is not forced beside the first', async (stage) => {
   const files = () => ['snap', 'wal'].map((name) => b.machine.fingerprint(`data/member/${name}`));
   const before = files();
   b.start(FORCE);
-  const { error } = await b.refuses(/would split the cluster, which continues .* on a$/);
+  const { error } = await b.refuses(/would split the cluster: cluster \w+ \(a\) has a quorum$/);
   assert.deepEqual(files(), before);
   assert.match(error, /remove the flag and run "etcdctl member join"/);
   await rejoin(b, a);
@@ -110,7 +110,7 @@ story('members that have given way do not act while the forced one is down', asy
   await stage.site.sleep(10_000);
   const [winner, ...others] = hosts.sort((a, b) => b.isServing - a.isServing);
   await winner.stop();
-  for (const flags of [FORCE, '']) {
+  for (const flags of [FORCE, '', `${FORCE} --restore-check=false`]) {
     for (const host of others) host.start(flags);
     for (const host of others) await host.refuses(/stopped itself in an earlier run/);
   }
@@ -159,7 +159,7 @@ story('a member that cannot reach itself refuses, and starts without the flag', 
   const before = a.machine.fingerprint('data');
   a.start(advertised);
   const { error } = await a.refuses(/is still set from an earlier start/);
-  assert.match(error, /Remove the flag.*not reachable at/);
+  assert.match(error, /not reachable at.*remove the flag/);
   assert.equal(a.machine.fingerprint('data'), before);
   a.flags = a.flags.replace(FORCE, '');
   await stage.start([a], advertised);

@@ -198,7 +198,7 @@ story('members without data and --join do not form a second cluster', async (sta
     host.flags = flags;
     host.start();
     const { hint } = await host.refuses(/runs the restored cluster/);
-    assert.match(hint, /etcdctl member join.*stop that member/);
+    assert.match(hint, /etcdctl member join.*The old members are back/);
     await rejoin(host, a, `--peer-urls=${host.peerUrl}`);
     assert.equal(await host.get('late'), 'on-two');
   }

@@ -55,6 +55,7 @@ export async function headerOf(host: Host) {
   return (await client.rpc.maintenance.status({})).header;
 }
 
+export const VERDICT = 'data/member/start-refused';
 export const IN_PLACE = 'etcdutl recover --in-place data';
 
 export async function recoverInPlace(host: Host, sources = 'data') {
@@ -99,9 +100,9 @@ export async function bootOldMembersAtEveryStep(stage: Stage, release: Release) 
   await a.run(IN_PLACE);
   await stage.start(old);
   a.start();
-  const { error } = await a.refuses(/would start a second cluster/);
+  await a.refuses(/would start a second cluster/);
   await stage.stop(old);
-  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  a.machine.remove(VERDICT);
   await stage.start([a]);
   await assertNoneServes();
   await b.run(joinLine(a));

@@ -114,7 +114,7 @@ story('restored members name the old replica that they wait for', async (stage) 
     await host.logged(APART);
   }
   for (const host of hosts)
-    await assertApart(host, new RegExp(`peer URL ${d.peerUrl}.*read replica`));
+    await assertApart(host, new RegExp(`peer URL ${d.peerUrl}.*Run etcdctl doctor`));
   await d.stop();
   await assertServe(stage, hosts, 'old');
 });

@@ -14,6 +14,7 @@ import {
   recoverLine,
   recoverOn,
   rejoin,
+  VERDICT,
 } from './recoveries.js';
 import { assertServe, BUMP, restore, stoppedCluster } from './restores.js';
 import { initialCluster, play, story } from './stage.js';
@@ -30,7 +31,7 @@ story('a recovery beside a quorum is refused, also when that has gone later', as
   await a.run(IN_PLACE);
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);
-  assert.match(error, /same ID\. To keep that cluster, run "etcdctl member join"/);
+  assert.match(error, /To continue with the other side, run "etcdctl member join"/);
   await b.run('etcdctl put late in-the-old-cluster');
   await c.stop();
   a.start();
@@ -169,10 +170,10 @@ async function correctPeerUrl(host) {
 }
 
 story('a lone restore that has stopped can continue with its writes', async (stage) => {
-  const { hosts, error } = await startOldMembersLater(stage);
+  const { hosts } = await startOldMembersLater(stage);
   const [a, ...old] = hosts;
   await stage.stop(old);
-  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  a.machine.remove(VERDICT);
   await stage.start([a]);
   await correctPeerUrl(a);
   for (const host of old) await rejoin(host, a);
@@ -192,7 +193,7 @@ test('a lone restore serves on beside wiped members of Go etcd', {
       host.moveAside();
       host.start('', { release: 'go' });
     }
-    await a.logged(/lacks its data.*Stop its members, and join them.*first correct its peer URL/);
+    await a.logged(/data is older: stop its members/);
     await correctPeerUrl(a);
     await stage.stop(wiped);
     for (const host of wiped) await rejoin(host, a);
@@ -207,9 +208,12 @@ story('a refusal beside wiped members says that they lack the data', async (stag
   await a.run(IN_PLACE);
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);
-  assert.match(error, /Its revision 1 is below 4, so it lacks recovered data[^.]*\. To continue/);
+  assert.match(
+    error,
+    /has revision 4 .*other side revision 1\..*stop its members\. .*until you delete/,
+  );
   await stage.stop(wiped);
-  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  a.machine.remove(VERDICT);
   await stage.start([a]);
   for (const host of wiped) await rejoin(host, a);
   await assertServe(stage, [a, ...wiped], 'last');
@@ -221,7 +225,11 @@ story('the only member that was restored is advised to join the quorum', async (
   await stage.start([b, c]);
   await restore(a, 'old.db', hosts);
   a.start();
-  await a.logged(/If that peer has a quorum, stop this member and run ..etcdctl member join/);
+  await a.logged(/Run etcdctl doctor with the endpoints of all members/);
+  const { output } = await a.attempt(
+    `etcdctl doctor --endpoints=${hosts.map((one) => one.clientUrl)}`,
+  );
+  assert.match(output, /etcdctl member join .*# on member a/);
   await a.stop();
   await rejoin(a, b);
   await assertServe(stage, hosts, 'last');
@@ -235,10 +243,8 @@ story('a clone that lists the original members starts without stopping them', as
   await clone.run('etcdutl snapshot restore old.db --data-dir=data');
   clone.flags = initialCluster([clone, b, c]);
   clone.start();
-  const { error } = await clone.refuses(/would start a second cluster/);
-  const [, flag] = /is a clone, do neither, and pass (\S+)/.exec(error);
-  clone.machine.move('data/member/start-refused', 'start-refused');
-  clone.start(flag);
+  await clone.refuses(/would start a second cluster/);
+  clone.start('--restore-check=false');
   await assertServe(stage, [clone], 'old');
   await assertServe(stage, [a, b, c], 'last');
 });
@@ -258,7 +264,7 @@ story('of members that were each restored alone and start together, one serves',
   await correctPeerUrl(winner);
   for (const host of hosts.filter((each) => each !== winner)) {
     const { error } = await host.refuses(/would start a second cluster/);
-    assert.match(error, /first correct its peer URL as "etcdctl doctor" advises/);
+    assert.match(error, /once "etcdctl doctor" accepts the peer URL of that member/);
     const [flag] = /--peer-urls \S+\d/.exec(error);
     await host.run(`etcdctl member join --endpoints=${winner.clientUrl} --data-dir=data ${flag}`);
     await stage.start([host]);
@@ -291,14 +297,13 @@ story('the old majority keeps its files, and its message gives the way back', as
   await stage.start([a]);
   await assertStopped([b, c]);
   assert.deepEqual(b.machine.list('data/member'), files);
-  for (const { log } of [a, b, c])
-    assert.match(log, /stop all recovered members, start the old ones, and run that command/);
+  for (const { log } of [a, b, c]) assert.match(log, /the way back, which is another recovery/);
   assert.ok(b.log.includes(`the member at ${a.peerUrl} continues this cluster`));
   assert.doesNotMatch(b.log, /must be removed/);
 
   await a.stop();
-  await stage.start([b, c]);
-  await rejoin(a, b);
+  await recoverInPlace(b);
+  for (const host of [a, c]) await rejoin(host, b);
   for (const host of [a, b, c]) assert.equal(await host.get('late'), 'in-the-old-cluster');
 });
 
@@ -367,9 +372,64 @@ story('--restore-check=false starts beside a quorum, and stops nobody', async (s
   await stage.start([b, c]);
   await a.run(IN_PLACE);
   a.start();
-  const { error } = await a.refuses(/would start a second cluster/);
-  a.machine.remove(/delete (\S+)$/.exec(error)[1]);
+  await a.refuses(/would start a second cluster/);
   await stage.start([a], '--restore-check=false');
   await b.logged(/cluster ID mismatch/);
   for (const host of [a, b]) await host.run('etcdctl put key apart');
+  assert.equal(a.machine.read(VERDICT), undefined);
+});
+
+story('a clone stops nobody when a host of the original joins it', async (stage) => {
+  const [a, b, c] = await stoppedCluster(stage, stage.hosts('abc'));
+  const [clone] = stage.hosts('d');
+  a.machine.copy('old.db', 'old.db', clone.machine);
+  // The step of UPGRADING.md for a clone of 0.8.0.
+  const release = stage.site.capabilities.has('previous') ? 'previous' : 'current';
+  await clone.run(recoverLine(clone, 'old.db'), { release });
+  await stage.start([a, b, clone]);
+  await clone.stop();
+  await recoverInPlace(clone);
+  await rejoin(c, clone);
+  await a.logged(/cluster ID mismatch/);
+  await assertServe(stage, [a, b], 'last');
+});
+
+story(
+  'the newest recovery continues if it differs in no key, or only by a deletion',
+  async (stage) => {
+    const [a, b, c] = await stoppedCluster(stage, stage.hosts('abc'));
+    const recoverBoth = async () => {
+      for (const host of [a, c]) await host.run(IN_PLACE);
+      for (const host of [c, a]) host.start();
+      await c.refuses(/is starting a cluster too/);
+      await stage.serving([a]);
+    };
+    await stage.start([a, b]);
+    await a.run('etcdctl role add late');
+    await stage.stop([a, b]);
+    await recoverBoth();
+    await a.run('etcdctl role get late');
+    await a.run('etcdctl del key');
+    // The playbook runs again, also after the compaction has dropped the tombstone.
+    for (let count = 0; count < 2; count++) {
+      await stage.site.sleep(3000);
+      await a.stop();
+      await recoverBoth();
+    }
+    assert.equal(await a.get('key'), '');
+  },
+);
+
+story('a drill whose original is stopped starts with the flag that it is given', async (stage) => {
+  const [a, b, c] = await stoppedCluster(stage, stage.hosts('abc'));
+  const [drill] = stage.hosts('d');
+  a.machine.copy('old.db', 'old.db', drill.machine);
+  await stage.start([b, c]);
+  await drill.run('etcdutl snapshot restore old.db --data-dir=data');
+  drill.flags = `--initial-advertise-peer-urls=${a.peerUrl}`;
+  drill.start();
+  const { error } = await drill.refuses(/would start a second cluster/);
+  drill.start(/If it is a copy, give it (\S+)\. /.exec(error)[1]);
+  await assertServe(stage, [drill], 'old');
+  await assertServe(stage, [b, c], 'last');
 });

@@ -36,7 +36,7 @@ export function splitHistories({ members }: ClusterFacts): Observation[] {
       ? sides[0] === served[0]
         ? ''
         : restore
-      : `If you restored them on purpose, stop ${names}: they then start without its newer writes. The following keeps those writes instead. `;
+      : `If you restored them on purpose, stop ${names}: they then start without the writes that only it has. The following keeps those writes instead. `;
     const fix = `${namesOf(unused)} began from other data, and acknowledged no write. ${choice}${advice.fix}`;
     return [{ ...summary, ...advice, fix }];
   }

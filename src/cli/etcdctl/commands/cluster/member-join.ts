@@ -25,7 +25,7 @@ export async function join(call: Invocation): Promise<void> {
   const timeoutMs = flags.isGiven('command-timeout') ? call.limit.timeoutMs : RETRIES_MS;
   const cluster = await list(client, true, timeoutMs).catch((error) => {
     const advice =
-      'It needs the endpoints of a cluster with a quorum, and a user with the root role if authentication is enabled';
+      'It needs the endpoints of a cluster with a quorum, and a user with the root role if authentication is enabled. If its quorum needs stopped members, such as this one, start them';
     throw new Failure(ExitCode.error, `cannot join the cluster: ${reasonOf(error)}. ${advice}`);
   });
   const { runMemberJoin } = await import('../../../etcdutl/snapshot-commands.js');

@@ -1,0 +1,66 @@
+// The table of "Beside another cluster" in RESTORE.md.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { membersOf, standingOf } from '../../../test/doubles/scripted-peers.js';
+import { comparePositions, decideBeside } from './second-cluster-rule.js';
+
+const at = (clusterId, term, index, revision) => ({ clusterId, term, index, revision });
+const OWN = { kind: 'recovered', id: 1n, position: at('c1', 2, 30, 20), isMoved: false };
+const quorum = (revision, source, members = '2 3') => ({
+  members: membersOf(members),
+  standing: revision && standingOf('origin:0 2@5', { revision }),
+  source: source && { startRevision: 1000, ...source },
+});
+
+test('the log orders the data of one cluster, and the revision that of different ones', () => {
+  for (const [newer, older] of [
+    [at('c1', 3, 10, 5), at('c1', 2, 30, 20)],
+    [at('c1', 2, 31, 20), at('c1', 2, 30, 20)],
+    [at('c2', 2, 10, 21), at('c1', 7, 30, 20)],
+    [at('', 2, 10, 21), at('', 7, 30, 20)],
+    [at('', 2, 31, 20), at('c1', 2, 30, 20)],
+  ]) {
+    assert.ok(comparePositions(newer, older) > 0 && comparePositions(older, newer) < 0);
+    assert.equal(comparePositions(newer, newer), 0);
+  }
+});
+
+test('a copy is known by the response at its peer URL', () => {
+  for (const [kind, isMoved, unreachable] of [
+    ['forced', false, 'maybe-copy'],
+    ['forced', true, 'copy'],
+    ['recovered', true, 'maybe-copy'],
+    ['restored', false, 'maybe-copy'],
+    ['serving', false, 'gives-way'],
+  ]) {
+    const decide = (responder) => decideBeside({ ...OWN, kind, isMoved }, quorum(20), responder);
+    assert.deepEqual(['original', 'self', undefined].map(decide), [
+      'copy',
+      'gives-way',
+      unreachable,
+    ]);
+  }
+});
+
+test('only a quorum that is known to lack its data is to be stopped', () => {
+  for (const [rival, isOlder] of [
+    [quorum(19), true],
+    [quorum(20), false],
+    [quorum(undefined), false],
+    [quorum(1005, at('c1', 2, 29, 19)), true],
+    [quorum(1005, at('c1', 2, 29, 20)), false],
+    [quorum(1005, at('c1', 3, 25, 15)), false],
+    [quorum(1005, at('c1', 1, 35, 25)), true],
+    [quorum(25, { ...at('c0', 2, 9, 5), startRevision: 20 }), false],
+  ])
+    assert.equal(decideBeside(OWN, rival, 'self'), isOlder ? 'has-newer-data' : 'gives-way');
+});
+
+test('a forced member stays in a quorum that lists it and continues its history', () => {
+  const forced = (stamp) => ({ ...OWN, kind: 'forced', history: standingOf(stamp).history });
+  const listing = quorum(20, undefined, '1 2');
+  assert.equal(decideBeside(forced('origin:0 2@5'), listing, 'self'), 'member');
+  assert.equal(decideBeside(forced('origin:0 2@5#1'), listing, 'self'), 'gives-way');
+  assert.equal(decideBeside(forced('origin:0 2@5'), quorum(20), 'self'), 'gives-way');
+});
