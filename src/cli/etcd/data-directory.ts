@@ -33,25 +33,20 @@ export function chooseDataDirectory(
   const name = `${read.text('name')}.etcd`;
   const given = read.text('data-dir');
   const setting = configPath ? `data-dir in ${configPath}` : '--data-dir (ETCD_DATA_DIR)';
-  const advised = (
-    choice: DataDirectoryChoice,
-    step = `set ${setting} to this member's data directory`,
-  ) =>
-    choice && 'error' in choice ? { error: `${choice.error}; ${step}; ${SEE_CHOICE}` } : choice;
   const meant =
     withoutStrayCharacters(given) || `${withoutStrayCharacters(read.text('name'))}.etcd`;
+  let step = `set ${setting} to this member's data directory`;
+  let choice: DataDirectoryChoice;
   if (!mayHoldData(given || name) && memberState(meant) === 'present') {
-    const step = `remove the comment or stray characters from ${given ? setting : "the member's name"}`;
-    return advised(emptyBeside(given || name, [meant]), step);
-  }
-  if (root && environment.ETCDTS_REQUIRE_DATA_DIR === 'true')
-    return advised(
-      requireGiven(given, resolve(root)),
-      given || configPath ? undefined : COPY_SETTINGS,
-    );
-  if (given !== '')
-    return advised(checkGiven(resolve(given), resolve(root || STANDARD_ROOT), name));
-  return root ? advised(search(resolve(root), name)) : undefined;
+    step = `remove the comment or stray characters from ${given ? setting : "the member's name"}`;
+    choice = emptyBeside(given || name, [meant]);
+  } else if (root && environment.ETCDTS_REQUIRE_DATA_DIR === 'true') {
+    if (!given && !configPath) step = COPY_SETTINGS;
+    choice = requireGiven(given, resolve(root));
+  } else if (given) choice = checkGiven(resolve(given), resolve(root || STANDARD_ROOT), name);
+  else if (root) choice = search(resolve(root), name);
+  if (choice === undefined || 'path' in choice) return choice;
+  return { error: `${choice.error}; ${step}; ${SEE_CHOICE}` };
 }
 
 function search(root: string, name: string): DataDirectoryChoice {

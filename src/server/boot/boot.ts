@@ -36,7 +36,7 @@ import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import { newConfState, newSnapshot, newSnapshotMetadata } from '../../wire/gen/raftpb.js';
 import { checkWithoutWal } from '../examination/directory-checks.js';
 import { type Examination, examine } from '../examination/examine.js';
-import { type Decision, decide, type Finding, type Findings } from '../examination/findings.js';
+import { type Decision, decide, type Finding } from '../examination/findings.js';
 import { heal } from './healing.js';
 import { bootstrap } from './bootstrap.js';
 import type { BootstrapPorts } from './join.js';
@@ -192,10 +192,16 @@ class Boot {
     this.examination = examination;
     this.swap = examination.swap;
     this.opening = undefined;
-    const start = this.decide(examination);
-    if (start === undefined) return;
-    this.heals = start.heals;
-    if (replay === undefined) {
+    const { member, membershipCalls } = this.options;
+    const decision = decide(examination, { ...member, isReplacing: membershipCalls !== undefined });
+    if (decision.kind === 'start') this.heals = decision.heals;
+    if (decision.kind === 'refuse')
+      this.refuse(decision.reason, { kind: decision.cause, remedy: decision.remedy, decision });
+    else if (decision.kind === 'repair')
+      this.refuse(decision.damage.detail, { kind: 'damaged', decision });
+    else if (decision.kind === 'replace')
+      this.refuse('a repair is unfinished', { kind: 'replacing', decision });
+    else if (replay === undefined) {
       examination.close();
       this.found();
     } else {
@@ -210,19 +216,6 @@ class Boot {
         }
       });
     }
-  }
-
-  /** Undefined after a refusal. */
-  private decide(findings: Findings): Extract<Decision, { kind: 'start' }> | undefined {
-    const { member, membershipCalls } = this.options;
-    const decision = decide(findings, { ...member, isReplacing: membershipCalls !== undefined });
-    if (decision.kind === 'start') return decision;
-    if (decision.kind === 'refuse')
-      this.refuse(decision.reason, { kind: decision.cause, remedy: decision.remedy, decision });
-    else if (decision.kind === 'repair')
-      this.refuse(decision.damage.detail, { kind: 'damaged', decision });
-    else this.refuse('a repair is unfinished', { kind: 'replacing', decision });
-    return undefined;
   }
 
   /** The first writes of a member that has a log. */

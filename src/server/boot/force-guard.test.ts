@@ -35,6 +35,7 @@ const startingFor = (requests, delayMs = 0, body = '') => ({
 
 function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, announce }) {
   const world = new ScriptedPeers(peers, options);
+  world.disk.makeDirectory(PATHS.memberDir);
   if (isMarked) world.write(MARKER, '');
   const replay = { clusterId: CLUSTER_ID, nodeId: 1n, lastTerm: 2, lastIndex: 9 };
   const { history } = standingOf('origin:0 2@5 2@9');

@@ -37,7 +37,7 @@ export function awaitInitialMembers(
 
   const ask = (name: string, urls: readonly string[], lastReason: string): void => {
     const request = askReport(asking, urls, (report, error) => {
-      const verdict = verdictOf(report ?? error, founding, member.advertisePeerUrls);
+      const verdict = verdictOf(report, error, founding, member.advertisePeerUrls);
       if (verdict.kind === 'unstarted') {
         pending.delete(name);
         hasRunningPeer ||= verdict.isPeerRunning;
@@ -63,12 +63,13 @@ export function awaitInitialMembers(
 }
 
 function verdictOf(
-  report: RunningCluster | string,
+  report: RunningCluster | string | undefined,
+  error: string,
   founding: Founding,
   ownUrls: readonly string[],
 ): Verdict {
   if (report === BOOTSTRAPPING) return { kind: 'unstarted', isPeerRunning: false };
-  if (typeof report === 'string') return { kind: 'unknown', reason: report.slice(0, 200).trim() };
+  if (typeof report !== 'object') return { kind: 'unknown', reason: error || 'status 503' };
   const { clusterId, members } = report;
   const own = members.filter(
     ({ id, peerUrls }) => id === founding.localId || peerUrls.some((url) => ownUrls.includes(url)),

@@ -50,8 +50,6 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
     else if (outcome === 'gives-way')
       ports.onFatal(storeVerdict(host.disk, ports.paths, text, 'restored'));
   };
-  const pause = (url: string): Question =>
-    host.timers.after(HASH_RETRY_MS, () => pending.delete(url));
   /** The peer port of Go etcd reveals a revision only through a hash. */
   const askRevision = (url: string, report: PeerReport): Question => {
     const question = { ...ports, clusterId: report.clusterId, timeoutMs: HASH_TIMEOUT_MS };
@@ -59,7 +57,11 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
     return askHash(question, request, (hash) => {
       if (typeof hash === 'object' || hash.includes('has been compacted')) act(report, 'gives-way');
       else if (hash.includes('future revision')) act(report, 'has-newer-data');
-      else pending.set(url, pause(url));
+      else
+        pending.set(
+          url,
+          host.timers.after(HASH_RETRY_MS, () => pending.delete(url)),
+        );
     });
   };
   const decide = (url: string, report: PeerReport): Question =>
