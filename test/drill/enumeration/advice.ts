@@ -1,9 +1,18 @@
 // Property 3: each refusal with its one next step, the check of its cause, and how the operator follows it.
 
 import type { Host } from '../stories/stage.js';
-import { isRunning, type View } from './fleet.js';
+import { type Fleet, isRunning, type View } from './fleet.js';
 import { PRODUCTION } from './procedures.js';
-import type { Operator } from './operator.js';
+import type { Judge } from './properties.js';
+
+interface Operator {
+  readonly fleet: Fleet;
+  readonly judge: Judge;
+  readonly lastJoins: ReadonlyMap<Host, string>;
+  command(host: Host, line: string): Promise<boolean>;
+  rejoin(host: Host, through: Host): Promise<void>;
+  followDoctor(): Promise<void>;
+}
 
 interface Refusal {
   readonly operator: Operator;
