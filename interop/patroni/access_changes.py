@@ -55,6 +55,12 @@ follows('token expiry, another user, and a quick revoke and grant')
 assert app._kv_cache._response is stream
 
 administer('user/changepw', {'name': 'app', 'password': 'p'})
+time.sleep(2)
+follows('same password')
+assert app._kv_cache._response is stream
+
+app.reload_config({'username': 'app', 'password': 'new'})
+administer('user/changepw', {'name': 'app', 'password': 'new'})
 follows('new password')
 follows('event on the new stream')
 assert app._kv_cache._response is not stream

@@ -8,6 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from './program-output.js';
+import { requireTool } from './required-tools.js';
 
 const MARK = 'TEST_HAS_NAMESPACES';
 
@@ -35,6 +36,16 @@ export function enterOwnNamespaces(): boolean {
     env: { ...process.env, [MARK]: '1' },
   });
   process.exit(status ?? 1);
+}
+
+/**
+ * Restarts the test file in a network that has only a loopback interface, so install packages first.
+ * Returns the `skip` option of its tests.
+ */
+export function enterLoopbackNetwork(): false | string {
+  if (!enterOwnNamespaces()) return requireTool('network namespaces', false);
+  run('ip link set lo up');
+  return false;
 }
 
 /** Inside: what is written below a folder of this machine is only there until our namespace ends. */

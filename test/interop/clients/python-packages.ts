@@ -22,3 +22,15 @@ export function findPythonPackages(folder: string): string | undefined {
     commandFor: (target) => [...install, '--target', target],
   });
 }
+
+/** Unpacks the source package that interop/<folder>/source.txt pins, and returns its folder. */
+export function unpackPythonSource(folder: string): string {
+  const pin = join(ROOT, 'interop', folder, 'source.txt');
+  const download = 'python3 -m pip download --quiet --no-deps --requirement "$0" --dest "$1"';
+  const unpack = 'tar -xzf "$1"/*.tar.gz -C "$1" --strip-components=1 --no-same-owner';
+  return installedPackages({
+    folder: `${folder}-source`,
+    key: readFileSync(pin, 'utf8'),
+    commandFor: (target) => ['sh', '-c', `${download} && ${unpack}`, pin, target],
+  });
+}
