@@ -1,7 +1,6 @@
 // The client library's long-lived objects, and the gRPC proxy, while a user has lost its access.
 
 import assert from 'node:assert/strict';
-import { mock } from 'node:test';
 import { ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
 import {
   decodeWatchResponse,
@@ -14,7 +13,8 @@ import { scenario, startProxy } from './client-scenario.js';
 const DENIED = { reason: 'permissionDenied' };
 const account = { user: 'app', password: 'app' };
 const warnings: string[] = [];
-mock.method(process, 'emitWarning', (message) => warnings.push(message));
+// The 'warning' event needs the real event loop, which a scenario does not reach.
+process.emitWarning = (message) => warnings.push(message);
 
 const revoke = (root) => root.users.revokeRole('app', 'app');
 const grant = (root) => root.users.grantRole('app', 'app');

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SHARED_MARK } from '../../../src/api/methods/sharing.js';
 import {
   decodeWatchResponse,
   encodeWatchRequest,
@@ -115,6 +116,7 @@ test('a compaction during the pause ends only a watcher whose events it removed'
   put(users, 'axy');
   users.asRoot('KV.Put', { key: 'a2' });
   users.asRoot('KV.Compact', { revision: 4 });
+  users.asRoot('Auth.UserDelete', { name: 'bob' });
   users.wait(1000);
   assert.deepEqual(take(watch), []);
   grant(users);
@@ -192,3 +194,49 @@ for (const [commonName, code] of [
     assert.deepEqual([watch.status()?.code, empty.status()], [code, undefined]);
   });
 }
+
+test('with the first tenant, shared and anonymous streams must log in despite the flag', () => {
+  const users = start({ hasStrictRevocation: false });
+  users.asRoot('Auth.AuthDisable');
+  const anonymous = users.watch({}, 'a');
+  users.call('Auth.AuthEnable', {});
+  const shared = users.watch({ ...users.login('alice'), [SHARED_MARK[0]]: SHARED_MARK[1] }, 'a');
+  put(users, 'a');
+  const root = users.login('root');
+  users.call('Tenant.TenantAdd', root, { name: 'team' });
+  users.put('a', root);
+  users.wait(300);
+  for (const watch of [anonymous, shared])
+    assert.deepEqual([received(watch), watch.status()?.code], [['a'], 14]);
+});
+
+test('a watcher is authorized once per change, and a paused stream costs one read', (t) => {
+  const users = start();
+  const [allowed, paused, closed] = ['b', 'aaa', 'a'].map((keys) =>
+    users.watch(users.login('alice'), ...keys),
+  );
+  const root = users.login('root');
+  revoke(users);
+  users.wait(300);
+  closed.cancel();
+  const server = users.member.running();
+  const checks = t.mock.method(server.state.auth, 'keyRefusal');
+  const reads = t.mock.method(server, 'read');
+  users.put('b', root);
+  assert.deepEqual(received(allowed), ['b']);
+  assert.ok(checks.mock.calls.every((call) => call.arguments[0].username === 'root'));
+  users.wait(11_000);
+  assert.deepEqual([paused.status()?.code, reads.mock.callCount()], [7, 1]);
+});
+
+test('a grant just before the end of the pause counts', () => {
+  const users = start();
+  const watch = users.watch(users.login('alice'), 'a');
+  const root = users.login('root');
+  users.call('Auth.RoleRevokePermission', root, { role: 'alice', ...RANGE });
+  users.put('a', root);
+  users.wait(9990);
+  users.call('Auth.RoleGrantPermission', root, { name: 'alice', perm: RANGE });
+  users.wait(300);
+  assert.deepEqual([received(watch), watch.status()], [['a'], undefined]);
+});
