@@ -35,6 +35,7 @@ export async function joinDirectory(call: Call, cluster: JoinedCluster): Promise
   const { flags, out } = call;
   const place = { dataDir: flags.text('data-dir'), walDir: flags.text('wal-dir') };
   const target = new InPlaceTarget(call, place);
+  const isNew = target.host.disk.stat(target.paths.dataDir) === undefined;
   try {
     await target.open();
     const peerUrls = peerUrlsOf(call, target, cluster.members);
@@ -43,6 +44,7 @@ export async function joinDirectory(call: Call, cluster: JoinedCluster): Promise
     const member = `member ${record.join?.memberId} of cluster ${record.join?.clusterId}`;
     out.line(`${place.dataDir} is now ${member}, at ${peerUrls.join()}`);
     for (const line of target.keptLines(record)) out.line(line);
+    if (isNew) out.line("The directory is new. Check that it belongs to the service's user.");
     out.line(
       'Start the member as usual. It catches up as a learner, and then becomes a voter unless it has --read-replica.',
     );

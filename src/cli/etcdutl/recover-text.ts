@@ -26,7 +26,7 @@ interface Place {
 }
 
 const JOIN_STEP = [
-  '2. On each other member, stop etcd, run this command, and start etcd:',
+  '2. On each other member of this new cluster, stop etcd, run this command, and start etcd:',
   '     etcdctl member join --endpoints CLIENT_URL_OF_THIS_MEMBER --data-dir DATA_DIR',
 ];
 export const NEXT_STEPS = ['1. Start the member as usual.', ...JOIN_STEP];

@@ -328,24 +328,20 @@ class Boot {
         this.run(storeOrigin, opened, () => this.resume(opened, replay, { founding, forced }));
       }
     };
-    this.run(findOrigin, opened, () =>
-      this.unlessSecondCluster(opened, replay, () => {
-        if (founding === undefined && member.forceNewCluster)
-          this.decideForce(opened, replay, resume);
-        else resume(false);
-      }),
-    );
-  }
-
-  private unlessSecondCluster(opened: Opened, replay: WalReplay, next: () => void): void {
+    const next = (): void => {
+      if (founding !== undefined || !member.forceNewCluster) resume(false);
+      else this.decideForce(opened, replay, resume);
+    };
     const isInPlace = this.swap?.recovery !== undefined;
     const recovered = { paths: this.paths, opened, replay, isInPlace };
-    this.opening = guardFirstStart(this.options, recovered, (refusal, loneRestore) => {
-      this.loneRestore = loneRestore;
-      if (refusal === undefined) this.guarded(next);
-      else this.refuse(refusal, { kind: 'second-cluster' });
+    this.run(findOrigin, opened, () => {
+      this.opening = guardFirstStart(this.options, recovered, (refusal, loneRestore) => {
+        this.loneRestore = loneRestore;
+        if (refusal === undefined) this.guarded(next);
+        else this.refuse(refusal, { kind: 'second-cluster' });
+      });
+      if (this.opening === undefined) next();
     });
-    if (this.opening === undefined) next();
   }
 
   private decideForce(opened: Opened, replay: WalReplay, next: (isForced: boolean) => void): void {

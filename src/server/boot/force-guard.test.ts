@@ -33,6 +33,12 @@ const startingFor = (requests, delayMs = 0, body = '') => ({
   '/downgrade/enabled': () => (requests-- > 0 ? { status: 503, delayMs, body } : { body: 'false' }),
 });
 
+function recovered(clusterId) {
+  const peer = quorum('5', { clusterId: 7n });
+  peer['/members'].source = JSON.stringify({ clusterId, startRevision: 10 });
+  return peer;
+}
+
 function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, announce }) {
   const world = new ScriptedPeers(peers, options);
   world.disk.makeDirectory(PATHS.memberDir);
@@ -98,11 +104,13 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       ['too late', { 3: quorum('1 2 3', { delayMs: 3001 }) }, 'force'],
       ['only its own address responds', { 1: quorum() }, 'force'],
       ['another cluster', { 2: quorum('1 2 3', { clusterId: 7n }) }, 'force'],
+      ['a recovery of this one', { 2: recovered('c1') }, /^refuse .*has a quorum/],
+      ['a recovery of another', { 2: recovered('c2') }, 'force'],
       ['no member list', { 2: { ...quorum(), '/members': undefined } }, 'force'],
       [
         'came back empty',
         { 2: quorum('1 2 3', { history: 'origin:0 2@5#1 2@30#1' }) },
-        /^refuse .*revision 204 \(entry 9 of term 2\), and the other side revision 10\..*older: stop its members\. /,
+        /^refuse .*revision 204 \(entry 9 of term 2\), and the other side revision 10; .*omits its WAL.*older: stop its members until they have joined this one\. /,
       ],
       [
         'an earlier disk image',

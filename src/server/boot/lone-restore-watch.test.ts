@@ -74,7 +74,7 @@ test('a peer that reports its revision computes no hash', () => {
   assert.deepEqual(world.results, []);
   assert.match(
     world.lines.join(),
-    /may have writes that the other lacks.*older: stop its members\. /,
+    /may have writes that the other lacks.*older: stop its members until they have joined this one\. /,
   );
 });
 

@@ -46,6 +46,8 @@ export function searchQuorum(
   const prefix = `the member is forcing a new cluster ${isForced ? clusterId : 0} at `;
   const announcement = `${prefix}${term}/${index}/${revision}/${own.id}/${clusterId}\n`;
   const isCopy = isForced && own.isMoved;
+  const isRelated = (report: PeerReport): boolean =>
+    !isForced || [hex(report.clusterId), report.source?.clusterId].includes(clusterId);
   const startUs = host.clock.monotonicUs();
   const elections = (): number =>
     (host.clock.monotonicUs() - startUs) / 1000 / member.electionTimeoutMs;
@@ -84,8 +86,7 @@ export function searchQuorum(
         const competes = !isCopy && response !== announcement && response.startsWith(prefix);
         if (competes) compete(peer, response.slice(prefix.length).trim().split('/'));
         if (competes || response === LOADING || elections() < ELECTIONS_AWAITED) isSettled = false;
-      } else if (response && (!isForced || hex(response.clusterId) === clusterId))
-        quorum = response;
+      } else if (response && isRelated(response)) quorum = response;
       // Without a standing a quorum proves little, so the other members may still respond.
       if (--open > 0 && quorum?.standing === undefined) return;
       cancel();

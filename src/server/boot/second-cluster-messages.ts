@@ -14,25 +14,26 @@ const CAUSES = {
 
 export function secondClusterText(own: Claim, rival: Rival, outcome: Outcome): string {
   const [who, theirs] = describe(rival);
-  const positions = `This member has ${positionText(own.position)}, and the other side ${theirs}`;
-  const step = stepText(own, rival, outcome);
-  return `${CAUSES[own.kind]}: ${who}. ${positions}. Each side may have writes that the other lacks. ${step}. ${SECOND_CLUSTER_SECTION}`;
+  const note = own.kind === 'forced' ? "; a starting member's revision omits its WAL" : '';
+  const positions = `This member has ${positionText(own.position)}, and the other side ${theirs}${note}`;
+  return `${CAUSES[own.kind]}: ${who}. ${positions}. Each side may have writes that the other lacks. ${stepText(own, rival, outcome)}. ${SECOND_CLUSTER_SECTION}`;
 }
 
 function stepText(own: Claim, rival: Rival, outcome: Outcome): string {
-  const isForced = own.kind === 'forced';
-  if (outcome === 'has-newer-data') return "That cluster's data is older: stop its members";
-  if (outcome === 'maybe-copy') {
-    const flag = isForced ? 'its own peer URL' : '--restore-check=false';
-    return `This process is not reachable at its peer URL. If it is a copy, give it ${flag}`;
-  }
-  const isUnknown = 'members' in rival && rival.standing === undefined;
-  const goal = isUnknown ? 'If that cluster has your data' : 'To continue with the other side';
+  const quorum = 'url' in rival ? undefined : rival;
+  // Clients may have seen the raised revision of a recovered cluster, which only a later recovery passes.
+  const raise = quorum?.source ? ', and run "etcdutl recover --in-place" on this directory' : '';
+  if (outcome === 'has-newer-data')
+    return `That cluster's data is older: stop its members until they have joined this one${raise}`;
+  const apart = own.kind === 'restored' ? '--restore-check=false' : 'its own peer URL';
+  if (outcome === 'maybe-copy')
+    return `This process is not reachable at its peer URL. If it is a copy, ${own.kind === 'recovered' ? 'recover it again with' : 'give it'} ${apart}`;
+  const goal = quorum && !quorum.standing ? 'If that cluster has your data' : 'To keep that side';
   if (listedUrlsOf(own, rival)) return `${goal}, remove the flag`;
-  if (isForced) return `${goal}, remove the flag and ${JOIN_ADVICE}`;
+  if (own.kind === 'forced') return `${goal}, remove the flag and ${JOIN_ADVICE}`;
   if (!own.isMoved) return `${goal}, ${JOIN_ADVICE}`;
   // A member that was restored with the same default flags is listed at an address that it does not have.
-  const isAlone = 'url' in rival || rival.members.length === 1;
+  const isAlone = quorum === undefined || quorum.members.length === 1;
   const condition = isAlone ? ', once "etcdctl doctor" accepts the peer URL of that member' : '';
   return `${goal}, ${JOIN_ADVICE} with --peer-urls ${own.urls.join()}${condition}`;
 }
@@ -41,10 +42,11 @@ function describe(rival: Rival): [who: string, position: string] {
   if ('url' in rival)
     return [`the member at ${rival.url} is starting a cluster too`, positionText(rival.position)];
   const { clusterId, members, standing, source } = rival;
-  const names = members.map(({ id, name }) => name || hex(id)).join(', ');
-  const revision = standing ? `revision ${standing.revision}` : 'does not report its revision';
-  const origin = source ? `, recovered from ${positionText(source)}` : '';
-  return [`cluster ${hex(clusterId)} (${names}) has a quorum`, revision + origin];
+  const who = `cluster ${hex(clusterId)} (${members.map(({ id, name }) => name || hex(id)).join(', ')}) has a quorum`;
+  if (standing === undefined) return [who, 'does not report its revision'];
+  const writes = source && standing.revision - source.startRevision;
+  const origin = source ? `, ${writes} writes after a recovery from ${positionText(source)}` : '';
+  return [who, `revision ${standing.revision}${origin}`];
 }
 
 /** A restore begins a new log, in term 1. */

@@ -30,7 +30,7 @@ test('a copy is known by the response at its peer URL', () => {
   for (const [kind, isMoved, unreachable] of [
     ['forced', false, 'maybe-copy'],
     ['forced', true, 'copy'],
-    ['recovered', true, 'maybe-copy'],
+    ['restored', true, 'maybe-copy'],
     ['restored', false, 'maybe-copy'],
     ['serving', false, 'gives-way'],
   ]) {
@@ -48,10 +48,12 @@ test('only a quorum that is known to lack its data is to be stopped', () => {
     [quorum(19), true],
     [quorum(20), false],
     [quorum(undefined), false],
-    [quorum(1005, at('c1', 2, 29, 19)), true],
-    [quorum(1005, at('c1', 2, 29, 20)), false],
-    [quorum(1005, at('c1', 3, 25, 15)), false],
-    [quorum(1005, at('c1', 1, 35, 25)), true],
+    [quorum(1009, at('c1', 2, 20, 10)), true],
+    [quorum(1010, at('c1', 2, 20, 10)), false],
+    [quorum(1000, at('c1', 2, 29, 19)), true],
+    [quorum(1000, at('c1', 2, 29, 20)), false],
+    [quorum(1000, at('c1', 3, 25, 15)), false],
+    [quorum(1000, at('c1', 1, 35, 25)), true],
     [quorum(25, { ...at('c0', 2, 9, 5), startRevision: 20 }), false],
   ])
     assert.equal(decideBeside(OWN, rival, 'self'), isOlder ? 'has-newer-data' : 'gives-way');

@@ -27,7 +27,8 @@ export type Outcome = 'copy' | 'member' | 'maybe-copy' | 'has-newer-data' | 'giv
 
 export function decideBeside(own: Claim, rival: Rival, responder: Responder): Outcome {
   if ('url' in rival) return 'gives-way';
-  if (responder === 'original') return 'copy';
+  // A recovery at this URL lists the original's members, and would stop them through any host that joins it.
+  if (responder === 'original') return own.kind === 'recovered' ? 'maybe-copy' : 'copy';
   if (responder === undefined && own.kind !== 'serving')
     return own.kind === 'forced' && own.isMoved ? 'copy' : 'maybe-copy';
   const theirs = listedUrlsOf(own, rival) && rival.standing?.history;
@@ -47,9 +48,10 @@ export function comparePositions(one: DataPosition, other: DataPosition): number
   return isSameLog ? byLog : one.revision - other.revision || byLog;
 }
 
-/** A recovered cluster lacks the revisions between its source and its start. */
+/** A recovered cluster counts as its source and the writes since, without the raise between them. */
 function lacksData({ standing, source }: PeerReport, own: DataPosition): boolean {
-  if (source !== undefined && own.revision < source.startRevision)
-    return own.revision !== source.revision && comparePositions(own, source) > 0;
-  return standing !== undefined && standing.revision < own.revision;
+  const revision = standing?.revision ?? Number.POSITIVE_INFINITY;
+  if (source === undefined || own.revision >= source.startRevision) return revision < own.revision;
+  const lacked = comparePositions(own, source) > 0 ? Math.abs(own.revision - source.revision) : 0;
+  return revision - source.startRevision < lacked;
 }

@@ -131,8 +131,11 @@ test('a lone restore does not take another with the same member ID for itself', 
 test('the refusal warns of a quorum that may have started empty', () => {
   const at = (revision) => reportingPeer('1 2', standingOf('', { revision }));
   for (const [peer, expected] of [
-    [at(6), /revision 7, and the other side revision 6\..*stop its members\. .*until you delete/],
-    [at(7), /To continue with the other side, run "etcdctl member join"/],
+    [
+      at(6),
+      /revision 7, and the other side revision 6\..*stop its members until they have joined this one\. .*until you delete/,
+    ],
+    [at(7), /To keep that side, run "etcdctl member join"/],
     [QUORUM, /does not report its revision.*If that cluster has your data, run/],
   ])
     assert.match(start({ 2: { ...QUORUM, ...peer } }).world.result(), expected);
@@ -223,18 +226,23 @@ test('the source of an earlier recovery is not its position', () => {
 
 test('a running recovery counts by its source, not by its raised revision', () => {
   const peer = reportingPeer('2', standingOf('', { revision: 101 }));
-  peer['/members'].source = JSON.stringify({ ...SOURCE, index: 29, revision: 6 });
+  peer['/members'].source = JSON.stringify({ ...SOURCE, index: 28, revision: 5 });
   const { world } = start({ 2: { ...QUORUM, ...peer } }, { recoveredFrom: SOURCE });
-  assert.match(world.result(), /revision 101, recovered from revision 6 .*older: stop its members/);
+  assert.match(
+    world.result(),
+    /revision 101, 1 writes after a recovery from revision 5 .*older: .*, and run "etcdutl recover/,
+  );
 });
 
-test('a copy starts beside its running original, and asks no further', () => {
-  const source = [1, 2].map(urlOf).join();
-  for (const old of [[], [1, 2]]) {
-    const { world } = start({ 1: QUORUM, 2: QUORUM }, { old, source, isRestored: true });
-    assert.deepEqual([world.result(), world.loneRestore], [undefined, undefined]);
-  }
-  const { world } = start({ 1: {}, 2: QUORUM });
+test('a restored copy starts beside its running original, and a recovered one needs its own URL', () => {
+  const restored = { old: [], source: [1, 2].map(urlOf).join(), isRestored: true };
+  const copy = start({ 1: QUORUM, 2: QUORUM }, restored).world;
+  assert.deepEqual([copy.result(), copy.loneRestore], [undefined, undefined]);
+  assert.match(
+    start({ 1: QUORUM, 2: QUORUM }).world.result(),
+    /recover it again with its own peer URL/,
+  );
+  const { world } = start({ 1: {}, 2: QUORUM }, restored);
   assert.match(world.result(), /If it is a copy, give it --restore-check=false\. /);
   assert.match(world.read('/data/member/start-refused'), /^restored: /);
 });

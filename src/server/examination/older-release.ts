@@ -83,7 +83,7 @@ export function checkEtcd36(
   const difference = roleDifference(stored, 'the database', recorded);
   if (difference === undefined) return undefined;
   if (isUnusedRestoreBy34(backend, replay))
-    return `${difference}; etcdctl 3.4 restored this directory and left the old members in its database, so restore the snapshot again with \`etcdutl snapshot restore\``;
+    return `${difference}; etcdctl 3.4 restored this directory and left the old members in its database, so move it aside and restore the snapshot again with \`etcdutl snapshot restore\``;
   const remedy =
     backend.consistentIndex() > lastIndex
       ? 'until the member has caught up'

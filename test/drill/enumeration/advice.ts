@@ -1,5 +1,6 @@
 // Property 3: each refusal with its one next step, the check of its cause, and how the operator follows it.
 
+import { IN_PLACE } from '../stories/recoveries.js';
 import type { Host } from '../stories/stage.js';
 import { type Fleet, isRunning, type View } from './fleet.js';
 import { PRODUCTION } from './procedures.js';
@@ -47,13 +48,16 @@ const ROWS: readonly Row[] = [
     follow: joinProduction,
   },
   {
-    pattern: /\(([\w, ]+)\) has a quorum.*older: stop its members\. .*until you delete (\S+)$/,
+    pattern: /\(([\w, ]+)\) has a quorum.*older: stop its members .*until you delete (\S+)$/,
     isTrue: ({ operator }, [, names]) =>
       !viewOf(operator, operator.fleet.named(names)[0])?.data.late,
-    async follow({ operator: { fleet }, host, message }, [, names, file]) {
+    async follow({ operator, host, message }, [, names, file]) {
+      const { fleet } = operator;
       for (const other of fleet.named(names)) await fleet.stop(other);
-      host.machine.remove(file);
+      if (message.includes('run "etcdutl recover')) await operator.command(host, IN_PLACE);
+      else host.machine.remove(file);
       await fleet.start([host], /--force-new-cluster/.exec(message)?.[0]);
+      for (const other of fleet.named(names)) await operator.rejoin(other, host);
     },
   },
   {

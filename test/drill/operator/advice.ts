@@ -56,7 +56,7 @@ const STARTS: readonly Row<Start>[] = [
     afterUnequalRestore,
   ],
   [
-    /would split the cluster(: the other members have a quorum|.*(remove the flag|stop its members)\. (?!.*you delete))/,
+    /would split the cluster(: the other members have a quorum|.*(remove the flag|joined this one)\. (?!.*you delete))/,
     ({ host }) => [start(host, { edit: without('force-new-cluster') })],
   ],
   [

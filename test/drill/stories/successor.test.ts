@@ -8,6 +8,7 @@ import {
   assertStopped,
   bootOldMembersAtEveryStep,
   collect,
+  headerOf,
   IN_PLACE,
   lostCluster,
   recoverInPlace,
@@ -31,7 +32,7 @@ story('a recovery beside a quorum is refused, also when that has gone later', as
   await a.run(IN_PLACE);
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);
-  assert.match(error, /To continue with the other side, run "etcdctl member join"/);
+  assert.match(error, /To keep that side, run "etcdctl member join"/);
   await b.run('etcdctl put late in-the-old-cluster');
   await c.stop();
   a.start();
@@ -210,7 +211,7 @@ story('a refusal beside wiped members says that they lack the data', async (stag
   const { error } = await a.refuses(/would start a second cluster/);
   assert.match(
     error,
-    /has revision 4 .*other side revision 1\..*stop its members\. .*until you delete/,
+    /has revision 4 .*other side revision 1\..*stop its members until they have joined this one\. .*until you delete/,
   );
   await stage.stop(wiped);
   a.machine.remove(VERDICT);
@@ -433,3 +434,22 @@ story('a drill whose original is stopped starts with the flag that it is given',
   await assertServe(stage, [drill], 'old');
   await assertServe(stage, [b, c], 'last');
 });
+
+story(
+  'after a stale recovery has served first, the advice raises the revision again',
+  async (stage) => {
+    const [a, b, c] = await lostCluster(stage);
+    for (const host of [a, c]) await host.run(IN_PLACE);
+    await stage.start([c]);
+    const seen = await headerOf(c);
+    a.start();
+    b.start('--force-new-cluster');
+    for (const host of [a, b]) await host.refuses(/has a quorum/);
+    assert.match(a.log, /older: stop its members.*and run ..etcdutl recover --in-place/);
+    await c.stop();
+    await recoverInPlace(a);
+    await rejoin(c, a);
+    assert.equal(await c.get('late'), 'on-two');
+    assert.ok((await headerOf(c)).revision > seen.revision);
+  },
+);
