@@ -1,3 +1,5 @@
+// Which errors a long-lived object retries. test/simulation/access-loss.test.ts runs the objects.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';
