@@ -18,7 +18,8 @@ const FILES_MAX = 32;
 /** Commands that scripts and probes run often. A cache of their functions alone loads much faster. */
 const OWN_CACHE = ['put', 'get', 'del', 'txn', 'lease', 'member', 'endpoint'];
 const CHECKSUM_BYTES = 4;
-const createRequire = (path) => module.constructor.createRequire(path);
+const standalone = typeof IS_STANDALONE === 'undefined' ? undefined : require('./standalone.js');
+const createRequire = (path) => standalone?.requireAsset ?? module.constructor.createRequire(path);
 const uid = process.geteuid?.();
 
 function cacheFolder() {
@@ -44,6 +45,8 @@ function isPrivate(stats) {
 /** Reads the bundle into the body of a function. Joining strings would copy it once more. */
 function readSource(bundle) {
   const [head, tail] = ['(function (require, __filename, __dirname) {', '\n})'];
+  if (standalone)
+    return Buffer.concat([Buffer.from(head), standalone.readAsset(bundle), Buffer.from(tail)]);
   const file = fs.openSync(bundle);
   try {
     const { size } = fs.fstatSync(file);
@@ -95,17 +98,21 @@ function compileAll(bundle, source) {
   return script;
 }
 
-/** Saves only the functions that a successful run has called. */
-function compileAndSaveAtExit(path, bundle, source) {
+/** Saves only the functions that have been called by the time that `when` chooses. */
+function compileAndSave(path, bundle, source, when) {
   const script = compile(bundle, source);
-  process.once('exit', (status) => {
+  when(() => {
     try {
-      if (status === 0) writeCache(path, source, () => script);
+      writeCache(path, source, () => script);
     } catch {
       // The next run starts from the source again.
     }
   });
   return script;
+}
+
+function afterSuccess(save) {
+  process.once('exit', (status) => status === 0 && save());
 }
 
 function writeCache(path, source, getScript) {
@@ -117,7 +124,7 @@ function writeCache(path, source, getScript) {
     const bytecode = script.createCachedData();
     const checksum = Buffer.alloc(CHECKSUM_BYTES);
     checksum.writeUInt32LE(checksumOf(source, bytecode));
-    fs.writeFileSync(file, Buffer.concat([checksum, bytecode]));
+    for (const part of [checksum, bytecode]) fs.writeFileSync(file, part);
     fs.fsyncSync(file);
     fs.renameSync(temporary, path);
     removeOldest(dirname(path));
@@ -145,7 +152,10 @@ function cachedScript(name, bundle) {
     const source = readSource(bundle);
     const cached = readCache(path, bundle, source);
     if (cached !== undefined) return cached;
-    if (command) return compileAndSaveAtExit(path, bundle, source);
+    if (command) return compileAndSave(path, bundle, source, afterSuccess);
+    // A server would keep the 40 MiB that compiling everything takes. It saves once its modules have
+    // loaded, which is before it changes V8's flags.
+    if (name === 'etcd') return compileAndSave(path, bundle, source, queueMicrotask);
     return writeCache(path, source, () => compileAll(bundle, source));
   } catch {
     return undefined;
@@ -174,15 +184,17 @@ function lazyRequire(bundle) {
 /** Returns false if the caller must load the program itself. */
 function runCached(name) {
   const { bun, deno } = process.versions;
-  if (typeof IS_STANDALONE !== 'undefined' || bun || deno) return false;
+  if (bun || deno) return false;
   if (process.env.NODE_DISABLE_COMPILE_CACHE) return false;
-  const bundle = join(__dirname, '..', 'dist', 'bin', `${name}.cjs`);
+  const file = `${name}.cjs`;
+  const bundle = standalone?.assetPath(file) ?? join(__dirname, '..', 'dist', 'bin', file);
   // Node applies a source map, which only a clone has, only to the modules that it loads itself.
   const wantsMap = process.sourceMapsEnabled || process.env.NODE_V8_COVERAGE;
   if (wantsMap && fs.existsSync(`${bundle}.map`)) return false;
   const main = cachedScript(name, bundle)?.runInThisContext();
   const load = name === 'etcdctl' ? lazyRequire(bundle) : createRequire(bundle);
-  main?.(load, bundle, dirname(bundle));
+  const filename = standalone ? process.execPath : bundle;
+  main?.(load, filename, dirname(filename));
   return main !== undefined;
 }
 

@@ -11,13 +11,15 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { isBuiltin } from 'node:module';
+import { basename, dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { BUNDLE_SETTINGS, bundledLibraries } from '../build/build-bundles.mjs';
 import { MANUAL_PACK } from '../build/build-manual.mjs';
 import { MANIFEST, ROOT } from '../build/install.mjs';
 import { dependencies, licenseTexts, sbomText } from '../build/sbom.mjs';
 
+const BUNDLES = join(ROOT, 'dist', 'bin');
 const POSTJECT = join(ROOT, 'node_modules', 'postject', 'dist', 'cli.js');
 /** The marker in a Node binary that postject flips to enable the injected script. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
@@ -48,23 +50,65 @@ export async function buildExecutables(node, output, embedded = node.path) {
   return [...names, 'LICENSES.txt', 'sbom.cdx.json'];
 }
 
+/** Makes a launcher load its bundles from the assets. */
+const FROM_ASSETS = {
+  name: 'from-assets',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /\/dist\/bin\// }, ({ path }) => ({ path, namespace: 'asset' }));
+    onLoad({ filter: /^/, namespace: 'asset' }, ({ path }) => ({
+      contents: `require('./standalone.js').requireAsset('${path}');`,
+      resolveDir: join(ROOT, 'bin'),
+    }));
+  },
+};
+
+/** The program's bundle, and each module that it loads on demand with all that this needs. By name. */
+async function buildAssets(program, scratch) {
+  const bundle = join(BUNDLES, `${program}.cjs`);
+  const { metafile } = await build({
+    ...BUNDLE_SETTINGS,
+    entryPoints: [bundle],
+    external: ['*'],
+    metafile: true,
+    write: false,
+  });
+  const [{ imports }] = Object.values(metafile.outputs);
+  const modules = new Set(imports.map(({ path }) => path).filter((path) => !isBuiltin(path)));
+  const assets = { [basename(bundle)]: bundle };
+  if (program === 'etcd') {
+    modules.add('./etcd-proxy.mjs');
+    assets[MANUAL_PACK] = join(BUNDLES, MANUAL_PACK);
+  }
+  for (const path of modules) {
+    const outfile = join(scratch, `${basename(path)}.asset`);
+    await build({
+      ...BUNDLE_SETTINGS,
+      stdin: { contents: `module.exports = require('${path}');`, resolveDir: BUNDLES },
+      outfile,
+      supported: { 'dynamic-import': false },
+    });
+    assets[basename(path)] = outfile;
+  }
+  return assets;
+}
+
 async function buildBlob(node, name, scratch) {
-  // The relative path appears in stack traces and in the `caller` field of the log.
-  const main = `etcd-ts/bin/${name}.cjs`;
+  // The relative path appears in stack traces.
+  const main = `etcd-ts/bin/${name}`;
   await build({
     ...BUNDLE_SETTINGS,
     entryPoints: [join(ROOT, 'bin', name)],
     outfile: join(scratch, main),
     define: { IS_STANDALONE: 'true' },
+    plugins: [FROM_ASSETS],
   });
   const config = {
     main,
     output: 'sea.blob',
     disableExperimentalSEAWarning: true,
-    // See bin/etcd.
-    execArgv: ['--max-semi-space-size=16'],
-    // Unlike the script, an asset is not read until the program asks for it.
-    assets: name === 'etcd' ? { [MANUAL_PACK]: join(ROOT, 'dist', 'bin', MANUAL_PACK) } : {},
+    // See bin/etcd. A V8 flag also makes Node reject the code cache of its own modules.
+    execArgv: name === 'etcdctl' ? [] : ['--max-semi-space-size=16'],
+    assets: await buildAssets(name, scratch),
   };
   writeFileSync(join(scratch, 'sea.json'), JSON.stringify(config));
   const args = ['--experimental-sea-config', 'sea.json'];

@@ -155,3 +155,25 @@ test('SIGINT while etcdctl loads cancels a lock, and ends another command', asyn
   await assert.rejects(run('lock', 'a'), { code: 1, stderr: 'Error: context canceled\n' });
   await assert.rejects(run('watch', 'lock'), { signal: 'SIGINT' });
 });
+
+test('a server saves only the code that has loaded its modules, and starts from it', async (t) => {
+  const root = temporaryFolder(t, 'server-cache');
+  const probe = join(root, 'probe.cjs');
+  fs.writeFileSync(probe, PROBE.replace("log('rejected:',", "error('rejected:',"));
+  const env = {
+    NODE_COMPILE_CACHE: root,
+    NODE_OPTIONS: `--require=${probe}`,
+    UV_THREADPOOL_SIZE: '',
+  };
+  assert.match((await startServer(t, { env })).logText, WRITTEN);
+  const second = await startServer(t, { env });
+  assert.match(second.logText, HIT);
+  const folder = join(root, `etcd-ts-cache-${process.geteuid()}`);
+  const { size } = fs.statSync(join(folder, fs.readdirSync(folder)[0]));
+  assert.ok(size < fs.statSync(join(ROOT, 'dist/bin/etcd.cjs')).size);
+  if (process.platform === 'linux')
+    assert.ok(
+      fs.readdirSync(`/proc/${second.pid}/task`).length > 16,
+      'an empty pool size is unset',
+    );
+});

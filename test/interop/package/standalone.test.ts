@@ -84,6 +84,17 @@ test('the standalone executables need no Node', async (t) => {
     ]);
     assert.equal(etcdctl(restored.clientUrl, 'get', 'a'), 'a\nb\n');
   });
+  await t.test('etcdctl keeps a code cache, and loads its other bundles without one too', () => {
+    const put = ['put', 'cached', ''];
+    process.env.NODE_COMPILE_CACHE = bin;
+    for (let count = 0; count < 2; count++) assert.equal(etcdctl(member.clientUrl, ...put), 'OK\n');
+    assert.match(
+      readdirSync(join(bin, `etcd-ts-cache-${process.geteuid()}`)).join(),
+      /^etcdctl-put-/,
+    );
+    process.env.NODE_DISABLE_COMPILE_CACHE = '1';
+    assert.match(etcdctl(member.clientUrl, 'snapshot', 'status', 'backup.db'), /3\.7/);
+  });
   await t.test('authentication', () => {
     etcdctl(member.clientUrl, 'auth', 'enable');
     const get = (user: string): string => etcdctl(member.clientUrl, `--user=${user}`, 'get', 'a');
