@@ -12,6 +12,7 @@ import { Authority } from '../../../test/harness/authority.js';
 import { startProxy } from '../../../test/harness/protocols/connect-proxy.js';
 import { temporaryFolder } from '../../../test/harness/folders.js';
 import { createNodeLogins } from './node-logins.js';
+import { loadKeys } from './oidc-keys.js';
 
 const DISCOVERY = '/.well-known/openid-configuration';
 const [A, B, C] = [0, 1, 2].map(() =>
@@ -132,4 +133,21 @@ test('keys are fetched through HTTPS_PROXY, with TLS up to the provider', async 
   assert.equal(await verify(provider), 'valid');
   provider.redirects['/keys'] = [302, `${local.issuer}/keys`];
   assert.match(await verify(provider), /redirects to .* not an https URL/);
+});
+
+test("the system's CAs are read again only after they have rejected the provider", async (t) => {
+  const folder = temporaryFolder(t, 'oidc');
+  const [ca, other] = ['ca', 'other'].map((name) => new Authority(join(folder, name)));
+  const extensions = ['subjectAltName=IP:0.0.0.0'];
+  const { cert, key } = ca.issue('provider', { subject: '/CN=provider', extensions });
+  const { issuer } = await startProvider(t, { cert: readFileSync(cert), key: readFileSync(key) });
+  const { env } = process;
+  t.after(() => Object.assign(process, { env }));
+  const trust = {};
+  const load = (trusted) => {
+    process.env = { SSL_CERT_FILE: trusted.cert, SSL_CERT_DIR: '/nonexistent' };
+    return loadKeys({ issuer }, trust);
+  };
+  await assert.rejects(load(other), /certificate/);
+  assert.deepEqual(await load(ca), await load(other));
 });

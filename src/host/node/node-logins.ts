@@ -4,6 +4,7 @@ import type { createLocalJWKSet, JWK, JWTVerifyOptions, JWTVerifyResult } from '
 import { isError } from '../../base/is-error.js';
 import type { IdTokenResult, IdTokenRules, Logins } from '../host.js';
 import { deriveKey } from './node-crypto.js';
+import type { TrustCache } from './http/get-request.js';
 import { loadKeys } from './oidc-keys.js';
 
 /** Tokens with unknown keys cause at most one fetch in this time. */
@@ -38,6 +39,7 @@ class Provider {
   private published = new Map<string, string | undefined>();
   private fetchedMs = Number.NEGATIVE_INFINITY;
   private attemptedMs = Number.NEGATIVE_INFINITY;
+  private readonly trust: TrustCache = {};
   private fetching: Promise<void> | undefined;
 
   constructor(rules: IdTokenRules) {
@@ -138,7 +140,7 @@ class Provider {
 
   private async fetchKeys(): Promise<void> {
     await pause(this.attemptedMs + FETCH_PAUSE_MS - performance.now());
-    const keySet = await loadKeys(this.rules);
+    const keySet = await loadKeys(this.rules, this.trust);
     this.keys = (await import('jose')).createLocalJWKSet(keySet);
     this.published = new Map(keySet.keys.map((key) => [fingerprintOf(key), key.kid]));
     this.fetchedMs = performance.now();

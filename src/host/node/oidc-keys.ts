@@ -6,7 +6,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { JSONWebKeySet, JWK } from 'jose';
 import { decodePem, encodePem, hasDamagedPemBlock } from '../../base/pem.js';
 import type { IdTokenRules } from '../host.js';
-import { get } from './http/get-request.js';
+import { get, type TrustCache } from './http/get-request.js';
 import { readTextFile } from './text-file.js';
 
 const FETCH_TIMEOUT_MS = 10_000;
@@ -16,15 +16,15 @@ const DOCUMENT_BYTES_MAX = 1_048_576;
 const PUBLIC_LABELS = ['PUBLIC KEY', 'RSA PUBLIC KEY', 'CERTIFICATE'];
 
 /** The files are read at each call, because Kubernetes replaces them while a pod runs. */
-export async function loadKeys(rules: IdTokenRules): Promise<JSONWebKeySet> {
+export async function loadKeys(rules: IdTokenRules, trust: TrustCache): Promise<JSONWebKeySet> {
   const { issuer, keysFile, tokenFile } = rules;
   if (keysFile) return readKeysFile(keysFile);
   const headers = tokenFile ? { authorization: `Bearer ${readTokenFile(tokenFile)}` } : {};
   const url = `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
-  const discovery = await fetchJson<{ issuer: string; jwks_uri: string }>(url, headers);
+  const discovery = await fetchJson<{ issuer: string; jwks_uri: string }>(url, headers, trust);
   if (discovery.issuer !== issuer) throw new Error(`the provider's issuer is ${discovery.issuer}`);
   // Kubernetes publishes its keys at another address than the issuer's, and requires the token there.
-  return fetchJson<JSONWebKeySet>(discovery.jwks_uri, headers);
+  return fetchJson<JSONWebKeySet>(discovery.jwks_uri, headers, trust);
 }
 
 /** Accepts a JSON Web Key Set, or PEM as for kube-apiserver's --service-account-key-file. */
@@ -90,12 +90,16 @@ function pemKey(pem: string): JWK {
 }
 
 /** A redirect cannot leave TLS, and does not take `headers` to another origin. */
-async function follow(start: URL, headers: OutgoingHttpHeaders): Promise<IncomingMessage> {
+async function follow(
+  start: URL,
+  headers: OutgoingHttpHeaders,
+  trust: TrustCache,
+): Promise<IncomingMessage> {
   const deadlineMs = performance.now() + FETCH_TIMEOUT_MS;
   let url = start;
   for (let count = 0; count <= REDIRECTS_MAX; count++) {
     const timeoutMs = Math.max(1, Math.ceil(deadlineMs - performance.now()));
-    const response = await get(url, url.origin === start.origin ? headers : {}, timeoutMs);
+    const response = await get(url, url.origin === start.origin ? headers : {}, timeoutMs, trust);
     const { location } = response.headers;
     const isRedirect = REDIRECT_STATUSES.includes(response.statusCode ?? 0);
     if (!isRedirect || !location || !URL.canParse(location, url.href)) return response;
@@ -108,9 +112,13 @@ async function follow(start: URL, headers: OutgoingHttpHeaders): Promise<Incomin
   throw new Error(`${start} redirects more than ${REDIRECTS_MAX} times`);
 }
 
-async function fetchJson<T>(url: string, headers: OutgoingHttpHeaders): Promise<T> {
+async function fetchJson<T>(
+  url: string,
+  headers: OutgoingHttpHeaders,
+  trust: TrustCache,
+): Promise<T> {
   if (!isTrustworthyUrl(url)) throw new Error(`${url} is not an https URL`);
-  const response = await follow(new URL(url), headers);
+  const response = await follow(new URL(url), headers, trust);
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of response) {

@@ -4,19 +4,27 @@
 import { once } from 'node:events';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { isIP, type Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
 import { socketLookup } from '../dns/host-lookup.js';
 import { readCas } from '../x509/system-cas.js';
 import { proxyTunnels } from './proxy-tunnels.js';
+
+/** Parsing the system's CAs blocks the event loop for over 100 ms, so a caller keeps them between requests. */
+export interface TrustCache {
+  context?: SecureContext | undefined;
+}
 
 /** The timeout includes the response's body, which the caller must read or destroy. */
 export async function get(
   url: URL,
   headers: OutgoingHttpHeaders,
   timeoutMs: number,
+  trust: TrustCache,
 ): Promise<IncomingMessage> {
   const { request } = await import('node:http');
   const signal = AbortSignal.timeout(timeoutMs);
-  const socket = url.protocol === 'https:' ? await dialTls(url, timeoutMs, signal) : undefined;
+  const socket =
+    url.protocol === 'https:' ? await dialTls(url, timeoutMs, signal, trust) : undefined;
   const options = {
     headers: {
       host: url.host,
@@ -34,15 +42,21 @@ export async function get(
   });
 }
 
-async function dialTls(url: URL, timeoutMs: number, signal: AbortSignal): Promise<Socket> {
-  const { connect } = await import('node:tls');
+async function dialTls(
+  url: URL,
+  timeoutMs: number,
+  signal: AbortSignal,
+  trust: TrustCache,
+): Promise<Socket> {
+  const { connect, createSecureContext } = await import('node:tls');
+  trust.context ??= createSecureContext({ ca: readCas().filter((pem) => pem !== '') });
   const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
   const port = Number(url.port || 443);
   const socket = connect({
     host,
     port,
     servername: isIP(host) ? '' : host,
-    ca: readCas().filter((pem) => pem !== ''),
+    secureContext: trust.context,
     lookup: socketLookup(),
     socket: await openTunnel({ host, port }, timeoutMs),
   });
@@ -52,6 +66,8 @@ async function dialTls(url: URL, timeoutMs: number, signal: AbortSignal): Promis
     await once(socket, 'secureConnect', { signal });
     return socket;
   } catch (error) {
+    // The operator may add the missing CA without a restart.
+    if (socket.authorizationError) trust.context = undefined;
     socket.destroy();
     throw error;
   }
