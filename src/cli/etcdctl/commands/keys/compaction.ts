@@ -15,6 +15,8 @@ export async function compaction(call: Invocation): Promise<void> {
   }
   const client = await call.connect(undefined);
   const physical = call.flags.boolean('physical');
-  await client.rpc.kv.compact({ revision: Number(revision), physical }, call.limit);
+  // The removal takes as long as the database is large, and may first wait for a stalled watcher.
+  const limit = physical ? call.givenLimit : call.limit;
+  await client.rpc.kv.compact({ revision: Number(revision), physical }, limit);
   call.say(`compacted revision ${revision}`);
 }
