@@ -16,6 +16,17 @@ export function processCpuMs(pid: number): number {
   return Math.round(1000 * cpuSecondsIn(readFileSync(`/proc/${pid}/stat`, 'latin1')));
 }
 
+/** Of the children that this process has waited for. */
+export function childrenCpuMs(): number {
+  const fields = readFileSync('/proc/self/stat', 'latin1').replace(/.*\) /s, '').split(' ');
+  return 10 * (Number(fields[13]) + Number(fields[14]));
+}
+
+/** What it has caused to be sent to the block device. */
+export function writtenBytes(pid: number): number {
+  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'latin1'))?.[1]);
+}
+
 /** By thread ID. The scheduler counts nanoseconds, where `stat` has ticks. */
 function threadsCpuMs(pid: number): Map<string, number> {
   const cpuMsOf = (thread: string): number =>

@@ -1,13 +1,17 @@
 // The published scenarios of three members far below saturation, where few requests share a batch.
 
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { findInteropProgram } from '../../test/harness/oracles.js';
 import { put, runTool } from '../load/benchmark-tool.js';
 import { cpuLimit } from '../load/cpu-limit.js';
 import type { Figures } from '../load/figures-table.js';
 import { Latencies } from '../load/latencies.js';
 import { sendAt } from '../load/paced-requests.js';
-import { processCpuMs } from '../load/process-figures.js';
+import { processCpuMs, writtenBytes } from '../load/process-figures.js';
 import { startTlsCluster, type TlsCluster } from '../load/tls-cluster.js';
 import { eachRound, onNewCluster, type Scenario } from './scenario.js';
 
@@ -15,6 +19,7 @@ const VALUE = new Uint8Array(1000);
 const PHASE_MS = 15_000;
 const IDLE_FROM_MS = 40_000;
 const IDLE_MS = 10_000;
+const LAST_COMMIT_MS = 1500;
 const LISTED_KEYS = 2000;
 const DEADLINE = { timeoutMs: 5000 };
 
@@ -44,15 +49,48 @@ function paced(
   );
 }
 
+/** clientv3 puts one key, and watches it on each member. */
+async function fromGoClient(
+  cluster: TlsCluster,
+  perSecond: number,
+  durationMs: number,
+): Promise<Figures> {
+  const { members, toolFlags, urls } = cluster;
+  const program = findInteropProgram('steady') ?? assert.fail('this scenario needs Go');
+  const args = [`-rate=${perSecond}`, `-bytes=${VALUE.length}`, ...toolFlags.slice(1), ...urls];
+  const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  await once(child.stdout, 'data');
+  const written = (): number =>
+    members.reduce((sum, { pid }) => sum + writtenBytes(Number(pid)), 0);
+  const beforeBytes = written();
+  const cpu = await cpuDuring(cluster, () => sleep(durationMs));
+  child.stdin.end();
+  const { puts } = (await json(child.stdout)) as { puts: { isOk: boolean }[] };
+  assert.ok(puts.every(({ isOk }) => isOk));
+  return { ...cpu, 'disk writes per put, KB': (written() - beforeBytes) / 1000 / puts.length };
+}
+
 export const LIGHT: Scenario = {
-  seconds: { round: 80 },
+  seconds: { round: 120 },
   setUp: onNewCluster(async (cluster, { scaled }) => {
     const pace = { perSecond: 50, durationMs: scaled(PHASE_MS) };
     const puts = (): Promise<void> => paced(cluster, pace, ({ kv }, key) => kv.put(key, VALUE));
     const fresh = await cpuDuring(cluster, puts);
     const warmUp = { command: put(VALUE.length), connections: 3, clients: 9 };
     await runTool(cluster.toolFlags, { ...warmUp, total: scaled(15_000) });
-    return { '50 puts/s, fresh': fresh, '50 puts/s, warm': await cpuDuring(cluster, puts) };
+    const warm = await cpuDuring(cluster, puts);
+    // The tool has not warmed up the watches.
+    await fromGoClient(cluster, 1000, scaled(5000));
+    await sleep(LAST_COMMIT_MS);
+    return {
+      '50 puts/s, fresh': fresh,
+      '50 puts/s, warm': warm,
+      '50 puts/s from clientv3 with watchers, warm': await fromGoClient(
+        cluster,
+        pace.perSecond,
+        pace.durationMs,
+      ),
+    };
   }),
 };
 

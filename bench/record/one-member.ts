@@ -2,14 +2,24 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/client.js';
 import { put, runTool } from '../load/benchmark-tool.js';
 import type { Figures } from '../load/figures-table.js';
+import { childrenCpuMs } from '../load/process-figures.js';
 import { ServerProcess } from '../load/server-process.js';
-import { largestMib, median, onNewMember, RATE, type Scenario, withMemory } from './scenario.js';
+import {
+  type Context,
+  eachRound,
+  largestMib,
+  median,
+  onNewMember,
+  RATE,
+  type Scenario,
+  withMemory,
+} from './scenario.js';
 
 const USERS = ['root', 'user1', 'user2', 'user3', 'user4', 'user5'];
 const ETCDCTL_RUNS = 15;
@@ -155,35 +165,51 @@ function runTimeMs([program, ...args]: readonly string[]): number {
 }
 
 export const ETCDCTL: Scenario = {
+  isStandalone: true,
   seconds: { round: 10 },
   setUp: onNewMember(async (member, { etcdctl, folder }) => {
     const script = join(folder, 'empty.cjs');
     writeFileSync(script, '');
+    const command = [...etcdctl, ...targetOf(member), 'put', 'key', 'value'];
     const runs = Array.from({ length: ETCDCTL_RUNS }, () => ({
-      putMs: runTimeMs([...etcdctl, ...targetOf(member), 'put', 'key', 'value']),
+      putMs: runTimeMs(command),
       emptyMs: runTimeMs([process.execPath, script]),
     }));
+    const beforeMs = childrenCpuMs();
+    for (let run = 0; run < ETCDCTL_RUNS; run++) runTimeMs(command);
     const putMs = median(runs.map((run) => run.putMs));
     const emptyMs = median(runs.map((run) => run.emptyMs));
     return {
       'One `etcdctl put`': {
         'time, ms': putMs,
+        'CPU, ms': (childrenCpuMs() - beforeMs) / ETCDCTL_RUNS,
         'time, in empty Node.js scripts': putMs / emptyMs,
       },
     };
   }),
 };
 
+async function startFigures({ kind, folder }: Context): Promise<Figures> {
+  const member = new ServerProcess(kind, mkdtempSync(join(folder, 'member-')));
+  const startMs = await member.timedStart();
+  await sleep(2 * SETTLE_MS);
+  const figures = {
+    'time, ms': startMs,
+    'CPU, ms': member.cpuMs(),
+    'idle RSS, MiB': largestMib([member], 'VmRSS'),
+  };
+  await member.kill9();
+  return figures;
+}
+
 export const START: Scenario = {
-  seconds: { round: 5 },
-  setUp: onNewMember(async (member, _, startMs) => {
-    await sleep(2 * SETTLE_MS);
+  isStandalone: true,
+  seconds: { round: 8 },
+  setUp: eachRound(async (context) => {
+    process.env.NODE_COMPILE_CACHE = context.folder;
     return {
-      'Start of an empty member': {
-        'time, ms': startMs,
-        'CPU, ms': member.cpuMs(),
-        'idle RSS, MiB': largestMib([member], 'VmRSS'),
-      },
+      'First start, without a code cache': await startFigures(context),
+      'Start of an empty member': await startFigures(context),
     };
   }),
 };

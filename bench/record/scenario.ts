@@ -28,6 +28,8 @@ export interface Scenario {
   readonly seconds: { readonly setUp?: number; readonly round: number };
   /** It runs only if --rows names it, and for one round. */
   readonly isLong?: true;
+  /** It measures the standalone executables, which the packages ship. */
+  readonly isStandalone?: true;
   /** Returns the function that measures one round. Its servers end with the scenario's process. */
   setUp(context: Context): Promise<() => Promise<Rows>>;
 }

@@ -1,6 +1,7 @@
 // The published scenarios, by their name in --rows and in the order of the run and the table.
 
 import { COLD_READS } from './cold-reads.js';
+import { COMPACTION } from './compaction.js';
 import { lifecycle } from './lifecycle.js';
 import * as light from './light-load.js';
 import * as one from './one-member.js';
@@ -30,6 +31,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   watch: three.WATCH,
   start: one.START,
   restart: one.RESTART,
+  compaction: COMPACTION,
   cold: COLD_READS,
   capacity: three.CAPACITY,
   '8GiB': lifecycle(8),

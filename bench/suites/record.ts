@@ -53,6 +53,15 @@ function sideOf(etcd: string): Side {
   };
 }
 
+/** They embed this Node. */
+async function standaloneSide(): Promise<Side> {
+  const folder = dataFolder(values.dir);
+  const { buildExecutables } = await import(join(ROOT, 'tools/release/build-executables.mjs'));
+  await buildExecutables({ path: process.execPath, version: process.versions.node }, folder);
+  const side = sideOf(join(folder, 'etcd'));
+  return { ...side, kind: { ...side.kind, name: 'ours' } };
+}
+
 function describeRun(peer: string): string {
   const output = (program: string, ...args: string[]): string =>
     execFileSync(program, args, { cwd: ROOT, encoding: 'utf8' }).trim();
@@ -116,6 +125,7 @@ const oracles = findOracles() ?? fail('this benchmark needs Go');
 toolPath();
 const peer = resolve(values.peer ?? oracles.etcd);
 const sides = { ours: sideOf(join(ROOT, 'bin', 'etcd')), peer: sideOf(peer) };
+const standalone = names.some((name) => SCENARIOS[name].isStandalone) && (await standaloneSide());
 const run = describeRun(peer);
 const isPublished = !values.peer && !values.out && rounds >= PUBLISHED_ROUNDS && scale === 1;
 const trialPath = values.out ?? join(tmpdir(), `etcd-bench-${Date.now()}.json`);
@@ -133,7 +143,9 @@ for (const name of names) {
   console.log(`${name}: estimated ${estimatedSeconds(name)} s`);
   const startMs = performance.now();
   const folder = dataFolder(values.dir);
-  const outcome = await runScenario({ name, sides, folder, rounds: roundsOf(name), scale });
+  const ours = (SCENARIOS[name].isStandalone && standalone) || sides.ours;
+  const job = { name, sides: { ...sides, ours }, folder, rounds: roundsOf(name), scale };
+  const outcome = await runScenario(job);
   if (typeof outcome === 'string') {
     console.log(`${name}: FAILED: ${outcome}`);
     failed.push(name);

@@ -2,11 +2,12 @@
 // watch stream that starts on each endpoint. It prints "ready", and its observations as JSON once its
 // input has closed. It exits with an error if a watch skips or repeats an event.
 //
-//	steady [-rate N] [-bytes N] [-watch=false] ENDPOINT...
+//	steady [-rate N] [-bytes N] [-watch=false] [-cacert FILE -cert FILE -key FILE] ENDPOINT...
 package main
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
@@ -92,13 +94,29 @@ func put(client *clientv3.Client, value string) {
 	puts = append(puts, outcome{startMs, time.Now().UnixMilli(), err == nil})
 }
 
+func tlsConfig(files transport.TLSInfo) *tls.Config {
+	if files.Empty() {
+		return nil
+	}
+	config, err := files.ClientConfig()
+	if err != nil {
+		log.Fatal(err)
+	}
+	return config
+}
+
 func main() {
 	rate := flag.Int("rate", 50, "puts per second")
 	size := flag.Int("bytes", 1, "size of a value")
 	watches := flag.Bool("watch", true, "watch the key")
+	var files transport.TLSInfo
+	flag.StringVar(&files.TrustedCAFile, "cacert", "", "the CA of the endpoints")
+	flag.StringVar(&files.CertFile, "cert", "", "the client's certificate")
+	flag.StringVar(&files.KeyFile, "key", "", "its key")
 	flag.Parse()
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints:   flag.Args(),
+		TLS:         tlsConfig(files),
 		Logger:      zap.NewNop(),
 		DialOptions: []grpc.DialOption{grpc.WithChainStreamInterceptor(countStream)},
 	})
