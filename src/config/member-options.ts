@@ -6,7 +6,6 @@
 
 import type { TokenOptions } from '../auth/token-options.js';
 import {
-  BATCH_INTERVAL_MS,
   BATCH_OPS_MAX,
   PAGE_CACHE_BYTES,
   PEER_STREAM_SILENCE_MS,
@@ -205,7 +204,7 @@ export const MEMBER_DEFAULTS = {
   quotaBackendBytes: 0,
   requestBytesMax: REQUEST_BYTES_MAX_DEFAULT,
   txnOpsMax: TXN_OPS_MAX_DEFAULT,
-  backendBatchIntervalMs: BATCH_INTERVAL_MS,
+  backendBatchIntervalMs: 0,
   backendBatchOperationsMax: BATCH_OPS_MAX,
   ...memoryBudgets(Number.POSITIVE_INFINITY),
   valueCacheBytes: PAGE_CACHE_BYTES,

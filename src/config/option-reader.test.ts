@@ -12,7 +12,7 @@ test('a misspelt name fails to compile, and throws', () => {
 test('0 selects the default of the option table', () => {
   const read = new OptionReader(new Map())
     .with('snapshot-count', '0')
-    .with('backend-batch-interval', '0s');
+    .with('compaction-sleep-interval', '0s');
   assert.equal(read.integerOr('snapshot-count'), 10_000);
-  assert.equal(read.durationMsOrDefault('backend-batch-interval'), 100);
+  assert.equal(read.durationMsOrDefault('compaction-sleep-interval'), 10);
 });

@@ -157,7 +157,7 @@ export const MEMBER_OPTIONS = optionRows([
     name: 'backend-batch-interval',
     type: 'duration',
     standard: durationText(MEMBER_DEFAULTS.backendBatchIntervalMs * 1000),
-    help: 'Maximum time before committing the backend transaction.',
+    help: 'Maximum time before committing the backend transaction. With 0, that is 100ms, or up to 1s while small writes keep arriving.',
   },
   {
     name: 'backend-batch-limit',

@@ -96,7 +96,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     ...budgetsOf(read),
     requestBytesMax: read.integer('max-request-bytes'),
     txnOpsMax: read.integer('max-txn-ops'),
-    backendBatchIntervalMs: read.durationMsOrDefault('backend-batch-interval'),
+    backendBatchIntervalMs: read.durationMs('backend-batch-interval'),
     backendBatchOperationsMax: read.integerOr('backend-batch-limit'),
     retention: retentionOf(read),
     corruptCheckMs: read.durationMs('corrupt-check-time'),

@@ -61,7 +61,10 @@ export interface FlagOptions {
    * GiB; negative disables it). Default: `0`.
    */
   readonly valueCacheBytes?: number | undefined;
-  /** Maximum time before committing the backend transaction. Default: `100ms`. */
+  /**
+   * Maximum time before committing the backend transaction. With 0, that is 100ms, or up to 1s
+   * while small writes keep arriving. Default: `0s`.
+   */
   readonly backendBatchIntervalMs?: number | undefined;
   /** Maximum operations before committing the backend transaction. Default: `10000`. */
   readonly backendBatchLimit?: number | undefined;

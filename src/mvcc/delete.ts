@@ -69,8 +69,8 @@ export class DeleteWork implements Work {
     }
   }
 
-  fetch(done: () => void): void {
-    this.previous?.fetch(done);
+  fetch(done: () => void, isUrgent?: boolean): void {
+    this.previous?.fetch(done, isUrgent);
   }
 
   result(): DeleteResult {

@@ -363,7 +363,7 @@ export class RangeWork implements Pages {
   }
 
   /** Asks for the values of the next rows. */
-  fetch(done: () => void): void {
+  fetch(done: () => void, isUrgent = false): void {
     const { index, backend, values } = this.source;
     const end = Math.min(this.rowsEnd(), this.next + this.fetchCount());
     const mains = new Float64Array(end - this.next);
@@ -377,11 +377,13 @@ export class RangeWork implements Pages {
       mains[count] = index.foundMain;
       subs[count++] = index.foundSub;
     }
+    const isContinued = this.fetchedEnd > 0;
     this.fetchedEnd = end;
-    backend.prefetchRevisions(mains, subs, count, () => {
+    const finish = (): void => {
       this.missesSeen = backend.pageMisses();
       done();
-    });
+    };
+    backend.prefetchRevisions(mains, subs, count, finish, { isUrgent, isContinued });
   }
 
   /** As many values as stay in the page cache together, judged by the size of those before. */
@@ -563,16 +565,18 @@ export class RangeWork implements Pages {
     }
     const cached = this.unpublished?.get(id) ?? source.values.get(id, index);
     if (cached === undefined && !this.mayRead(slice)) return 'fetch';
-    const record = cached ?? readRecord(source, id);
+    // A stream reads most pages once, so after its first miss it bypasses the page cache.
+    const isStreamed = this.view.messageBytesMax !== undefined;
+    const record = cached ?? readRecord(source, id, isStreamed && this.hasMissed());
     if (!this.isAllowed(record, slice)) return 'again';
     if (this.request.keysOnly) writeRecord(source, record, 'omitted', this.writer);
     else if (cached !== undefined) writeCached(source, cached, this.writer);
-    else {
-      const isUncachedList = source.backend.pageMisses() !== this.missesAtStart;
-      const isStreamed = this.view.messageBytesMax !== undefined;
-      writeStored(source, id, record, isNewest, isUncachedList, this.writer, isStreamed);
-    }
+    else writeStored(source, id, record, isNewest, this.hasMissed(), this.writer, isStreamed);
     return 'done';
+  }
+
+  private hasMissed(): boolean {
+    return this.source.backend.pageMisses() !== this.missesAtStart;
   }
 
   // ------------------------------------------------------------------------------------ rows

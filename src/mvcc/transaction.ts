@@ -149,10 +149,10 @@ export class TxnWork implements Work {
     return 'done';
   }
 
-  fetch(done: () => void): void {
+  fetch(done: () => void, isUrgent?: boolean): void {
     const work = this.range ?? this.deletion;
     assert(work !== undefined, 'only a long operation fetches');
-    work.fetch(done);
+    work.fetch(done, isUrgent);
   }
 
   result(): TxnResult {

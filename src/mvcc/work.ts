@@ -68,8 +68,8 @@ export interface Work {
   /** It is a tenant's read, whose slices must hardly delay other tenants. */
   readonly isBrief?: boolean;
   run(slice: Slice): Progress;
-  /** Brings the next values into the page cache; `done` in a later event. */
-  fetch(done: () => void): void;
+  /** Brings the next values into the page cache; `done` in a later event. Writes wait for urgent ones. */
+  fetch(done: () => void, isUrgent?: boolean): void;
 }
 
 /** Something under way that can be given up; its callback is then never called. */
@@ -106,7 +106,7 @@ export function runAsJob(
       work.fetch(() => {
         isFetching = false;
         if (!isCancelled) job.wake();
-      });
+      }, priority === 'high');
       return 'wait';
     },
     work.isBrief,

@@ -12,7 +12,7 @@ const textOf = (i) => keyOf(i).padEnd(1500, '.');
 const text = (kv) => Buffer.from(kv.value).toString();
 
 /** Slows down the reads of the databases, and counts the leaves with old values that block. */
-function slowDisk(cluster) {
+function slowDisk(cluster, readsInFlightMax) {
   const disk = { readMs: READ_MS, blocking: 0, started: 0, inFlight: 0, inFlightMax: 0 };
   cluster.extendHost = (host) => {
     const open = host.disk.open.bind(host.disk);
@@ -20,6 +20,7 @@ function slowDisk(cluster) {
       const file = open(path, options);
       if (!path.endsWith('/db')) return file;
       const [readAt, read] = [file.readAt.bind(file), file.read.bind(file)];
+      file.readsInFlightMax = readsInFlightMax;
       file.isCached = () => false;
       file.readAt = (target, position) => {
         const count = readAt(target, position);
@@ -45,7 +46,7 @@ function slowDisk(cluster) {
   return disk;
 }
 
-function whenCold(name, script, voters = 1) {
+function whenCold(name, script, voters = 1, readsInFlightMax = undefined) {
   test(name, () => {
     const cluster = new ClientCluster(1);
     cluster.memberOptions = {
@@ -53,7 +54,7 @@ function whenCold(name, script, voters = 1) {
       snapshotCount: 40,
       snapshotCatchupEntries: 5,
     };
-    const disk = slowDisk(cluster);
+    const disk = slowDisk(cluster, readsInFlightMax);
     return cluster.run(async () => {
       await cluster.start(voters);
       const client = cluster.newClient('client', { endpoints: cluster.leader().endpoint });
@@ -218,3 +219,48 @@ whenCold('a stream caches large values only if it is repeated', async ({ cluster
   assert.equal(await cachedAfterScan(), 0);
   assert.ok((await cachedAfterScan()) >= 80_000);
 });
+
+const SERVER_READS_IN_FLIGHT = 8;
+const hundred = { key: keyOf(100), rangeEnd: keyOf(200) };
+const second = { key: 'other', value: 'new' };
+
+for (const [name, limitMs, request] of [
+  [
+    'a txn that writes and lists',
+    250,
+    (kv) => kv.txn({ success: [{ requestPut: second }, { requestRange: hundred }] }),
+  ],
+  ['a list', 1000, (kv) => kv.range(hundred)],
+]) {
+  whenCold(
+    `${name} is not starved by 300 concurrent gets`,
+    async ({ kv, cluster, disk }) => {
+      // Its values lie apart, between those of the gets.
+      for (let i = 0; i < 100; i++) {
+        const numbers = [100 + i, ...Array.from({ length: 30 }, (_, at) => KEYS + 30 * i + at)];
+        const success = numbers.map((at) => ({
+          requestPut: { key: keyOf(at), value: textOf(at) },
+        }));
+        await kv.txn({ success });
+      }
+      await cluster.sleep(1500);
+      disk.readMs = 4;
+      let isOver = false;
+      let count = 0;
+      const gets = Array.from({ length: 300 }, async () => {
+        while (!isOver)
+          await kv.range({ key: keyOf(KEYS + ((count++ * 37) % 3000)), serializable: true });
+      });
+      await cluster.sleep(200);
+      const response = request(kv);
+      const isLate = cluster.sleep(limitMs).then(() => true);
+      const result = await Promise.race([response, isLate]);
+      isOver = true;
+      await Promise.all([response, isLate, ...gets]);
+      assert.notEqual(result, true);
+      assert.equal((result.responses?.[1].responseRange ?? result).kvs.length, 100);
+    },
+    1,
+    SERVER_READS_IN_FLIGHT,
+  );
+}

@@ -63,11 +63,7 @@ export class BackendFiles {
 
   /** Loads pages into the cache. `done` is never called synchronously. */
   fetch(pages: readonly number[], done: () => void, options?: PrefetchOptions): void {
-    if (pages.length === 0) {
-      this.ports.timers.endOfTurn(done);
-      return;
-    }
-    new Prefetch({
+    const prefetch = new Prefetch({
       database: this.database,
       file: this.file,
       pages,
@@ -81,7 +77,8 @@ export class BackendFiles {
         done();
         this.closeUnused();
       },
-    }).start();
+    });
+    if (!prefetch.start()) this.ports.timers.endOfTurn(done);
   }
 
   replace(file: DiskFile, database: Database): void {

@@ -18,7 +18,7 @@ import type { PageCache } from '../bolt/page-cache.js';
 import { Cursor, type TreePlace } from '../bolt/tree.js';
 import { TOMBSTONE_BYTES, writeRevision } from '../revision-key.js';
 import type { PrefetchOptions } from './backend.js';
-import type { ReadSlots } from './read-slots.js';
+import type { ReadKind, ReadSlots } from './read-slots.js';
 
 const READ_BYTES_MAX = 256 * 1024;
 const READS_IN_FLIGHT_MAX = 2;
@@ -100,13 +100,14 @@ export class Prefetch {
     this.txid = task.database.root().txid;
   }
 
-  /** `pages` must not be empty. */
-  start(): void {
-    this.task.database.freelist.pin(this.txid);
-    this.fillPipe();
+  /** False if there is nothing to read. `done` is then never called. */
+  start(): boolean {
+    this.fillPipe(this.task.options?.isContinued ? 'continued' : 'new');
+    if (this.inFlight > 0) this.task.database.freelist.pin(this.txid);
+    return this.inFlight > 0;
   }
 
-  private fillPipe(): void {
+  private fillPipe(kind: ReadKind): void {
     const { reading, slots, options } = this.task;
     const inFlightMax = options?.isUrgent ? Infinity : READS_IN_FLIGHT_MAX;
     while (this.inFlight < inFlightMax) {
@@ -115,13 +116,13 @@ export class Prefetch {
       if (!this.needs(run)) continue;
       this.inFlight++;
       if (reading.has(run.first)) this.read(run);
-      else slots.take(() => this.read(run), options?.isUrgent === true);
+      else slots.take(() => this.read(run), options?.isUrgent ? 'urgent' : kind);
     }
   }
 
   private needs({ leaves }: PageRun): boolean {
     const { database, options, isOver } = this.task;
-    if (isOver() || options?.isCanceled()) return false;
+    if (isOver() || options?.isCanceled?.()) return false;
     return !leaves.every((page) => database.cache.isHere(page));
   }
 
@@ -180,7 +181,7 @@ export class Prefetch {
       this.task.onError(failure);
       return;
     }
-    this.fillPipe();
+    this.fillPipe('continued');
     if (this.inFlight > 0) return;
     this.task.database.freelist.unpin(this.txid);
     this.task.done();

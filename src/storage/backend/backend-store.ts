@@ -2,7 +2,7 @@
 //
 //   put/delete ─→ open batch ─ seal ─→ built (pages in memory) ─ commit ─→ durable
 //
-// A seal is due 100 ms after the first change, at 10,000 changes or 8 MiB, or when asked for. It
+// A seal is due after a time (`startTimer`), at 10,000 changes or 8 MiB, or when asked for. It
 // happens at the end of a turn, never inside a write, and waits for the commit in flight and for
 // holds. While a commit is in flight the open batch grows; over 64 MiB `isOverfull` asks apply to
 // pause. A failure is reported once and ends everything: no later call reaches the disk.
@@ -64,6 +64,9 @@ const BUCKET_BYTES: Readonly<Record<BucketName, Uint8Array>> = Object.freeze(
     Uint8Array
   >,
 );
+/** Below this, the fixed cost of a commit matters: its branch pages, its meta page and two syncs. */
+const SMALL_BATCH_BYTES = 262_144;
+const BATCH_AGE_MS_MAX = 1000;
 const CONSISTENT_INDEX = 'consistent_index';
 const TERM = 'term';
 
@@ -131,7 +134,7 @@ export class Store implements Backend {
       onUnused: () => this.abandon(),
     });
     this.opsMax = parts.options.batchOpsMax ?? BATCH_OPS_MAX;
-    this.intervalMs = parts.options.batchIntervalMs ?? BATCH_INTERVAL_MS;
+    this.intervalMs = parts.options.batchIntervalMs ?? 0;
     this.keyed = Object.fromEntries(BUCKETS.map((name) => [name, new KeyedBatch()])) as Record<
       BucketName,
       KeyedBatch
@@ -291,10 +294,21 @@ export class Store implements Backend {
     if (this.ops === this.opsMax || this.openBytes >= BATCH_BYTES_MAX) this.commitSoon();
   }
 
-  /** Runs from the first change, not from the last commit: a lone write waits no longer. */
-  private startTimer(): void {
+  /**
+   * Runs from the first change, not from the last commit: a lone write waits no longer. Without a
+   * configured interval, a small batch stays open while entries keep arriving, for up to a second.
+   */
+  private startTimer(waitedMs = 0): void {
+    // The first change may come before or after its entry's index.
+    const knownIndex =
+      waitedMs === 0 ? Math.max(this.inFlightIndex, this.durableIndex) + 1 : this.index;
     this.timer?.cancel();
-    this.timer = this.host.timers.after(this.intervalMs, () => this.commitSoon());
+    this.timer = this.host.timers.after(this.intervalMs || BATCH_INTERVAL_MS, () => {
+      const ageMs = waitedMs + BATCH_INTERVAL_MS;
+      const isSteady = this.index > knownIndex && this.openBytes < SMALL_BATCH_BYTES;
+      if (this.intervalMs === 0 && isSteady && ageMs < BATCH_AGE_MS_MAX) this.startTimer(ageMs);
+      else this.commitSoon();
+    });
   }
 
   // ----------------------------------------------------------------------------- consistent index

@@ -107,6 +107,40 @@ test('a seal waits for the interval, the count of changes, or commitSoon', () =>
   assert.equal(latin1(backend.get('meta', 'term') as Uint8Array), '\0\0\0\0\0\0\0\x02');
 });
 
+test('steady small writes are committed when they pause, or after a second', () => {
+  const commitTimes = (options, valueBytes) => {
+    const world = new World();
+    const backend = world.open(options);
+    world.commit(backend);
+    const times = [];
+    let nowMs = 0;
+    backend.onDurable(() => times.push(Math.round(nowMs / 100) * 100));
+    for (; nowMs < 3000; nowMs += 10) {
+      if (nowMs < 1250) {
+        backend.put('auth', 'key', new Uint8Array(valueBytes));
+        backend.setConsistentIndex(1 + nowMs / 10, 1);
+      }
+      world.time.advance(10);
+    }
+    return times;
+  };
+  assert.deepEqual(commitTimes({}, 1000), [1000, 1400]);
+  assert.equal(commitTimes({}, 30_000).length, 13);
+  assert.equal(commitTimes({ batchIntervalMs: 100 }, 1000).length, 13);
+});
+
+test('a prefetch that starts no read still ends', () => {
+  const world = new World();
+  const first = world.open();
+  for (let main = 2; main < 500; main++) first.putRevision(main, 0, false, new Uint8Array(500));
+  world.close(first);
+  const backend = world.open();
+  let calls = 0;
+  backend.prefetchRevisions([250], [0], 1, () => calls++, { isCanceled: () => true });
+  world.time.advance(1);
+  assert.deepEqual([calls, backend.pinCount(), backend.isResident(250, 0)], [1, 0, false]);
+});
+
 test('a hold keeps what it covers in one transaction', () => {
   const world = new World();
   const backend = world.open();

@@ -54,7 +54,7 @@ export interface BackendOptions {
   readonly logger: Logger;
   /** Stops the member: a failed read, write or sync of the file, or damage found while reading. */
   readonly onFatal: (error: DiskError | DamagedFile) => void;
-  /** Longest time a change waits for its seal (`--backend-batch-interval`); 100 ms. */
+  /** Longest time a change waits for its seal (`--backend-batch-interval`). 0: 100 ms to 1 s. */
   readonly batchIntervalMs?: number;
   /** Changes after which the batch is sealed (`--backend-batch-limit`); 10,000. */
   readonly batchOpsMax?: number;
@@ -286,6 +286,8 @@ export type OpenDone = (refusal: BackendRefusal | undefined, backend: Backend | 
 export interface PrefetchOptions {
   /** Its reads go before those of other prefetches. */
   readonly isUrgent: boolean;
+  /** Its request has already waited for an earlier prefetch. */
+  readonly isContinued?: boolean;
   /** Once this is true, no further read starts. */
-  isCanceled(): boolean;
+  isCanceled?(): boolean;
 }
