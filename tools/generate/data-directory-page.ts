@@ -15,7 +15,8 @@ Go etcd ignores the other entries. A restore needs an empty directory, and write
 
 const TAIL = `
 An \`etcdutl\` command keeps the owner and mode of each file that it replaces, also as root. A new file gets the owner of its directory.
-So a restore into an empty directory of the service user belongs to that user, while a directory that the restore creates belongs to the caller.
+The same applies to \`etcdctl member join\`. A missing \`--data-dir\` or \`--wal-dir\` gets the owner of its parent or, if that is root, of the other of the two.
+If all of these belong to root, first create the directory for the service's user: \`install -d -m 700 -o etcd -g etcd DIR\`.
 `;
 
 export function dataDirectoryPage(): string {
