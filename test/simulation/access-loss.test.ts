@@ -195,3 +195,39 @@ scenario(
     assert.equal(runs, 2);
   },
 );
+
+for (const [route, options] of Object.entries({ direct: {}, proxy: { endpoints: 'proxy:2379' } })) {
+  scenario(
+    `${route}: a holder that is evicted during the pause notices at once`,
+    1,
+    async (cluster, admin) => {
+      const { root, app } = await setUp(cluster, admin, options);
+      const held = await app.lock('l');
+      await cluster.sleep(1000);
+      await revoke(root);
+      await cluster.sleep(2000);
+      assert.equal(held.signal.aborted, false);
+      await root.kv.delete(held.key);
+      await root.lock('l');
+      await cluster.sleep(50);
+      assert.equal(held.signal.reason?.reason, DENIED.reason);
+    },
+  );
+}
+
+scenario('runWhileLeader outlasts a downgrade to read access', 1, async (cluster, admin) => {
+  const { root, app } = await setUp(cluster, admin);
+  const permit = (permType) =>
+    root.rpc.auth.roleGrantPermission({ name: 'app', perm: { key: 'a', rangeEnd: 'x', permType } });
+  const stop = new AbortController();
+  let runs = 0;
+  const work = async () => {
+    if (++runs === 1) await permit(0);
+    await app.kv.put('k', '');
+    stop.abort();
+  };
+  await app
+    .election('e')
+    .runWhileLeader('', work, { signal: stop.signal, onRetry: () => permit(2) });
+  assert.equal(runs, 2);
+});

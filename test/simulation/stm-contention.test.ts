@@ -27,3 +27,15 @@ for (const [calls, maxRps] of [
     600_000,
   );
 }
+
+scenario('a lone call that keeps losing does not pause for seconds', 1, async (cluster, client) => {
+  let attempts = 0;
+  const call = client.stm(async (stm) => {
+    await stm.get('n');
+    if (++attempts < 30) await client.kv.put('n', 'rival');
+    stm.put('n', 'won');
+  });
+  await cluster.sleep(10_000);
+  assert.equal(attempts, 30);
+  await call;
+});

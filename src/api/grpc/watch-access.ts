@@ -6,7 +6,7 @@
 
 import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
 import type { TimerHandle } from '../../host/host.js';
-import { rangeEndOf, type Watcher } from '../../mvcc/watch/watchers.js';
+import { rangeEndOf, type Watcher, WatchVariant } from '../../mvcc/watch/watchers.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import { SHARED_MARK } from '../methods/sharing.js';
 import type { MemberView } from '../server-views.js';
@@ -56,6 +56,17 @@ export class WatchAccess {
   allows(watcher: Watcher): boolean {
     if (watcher.authRevision === authRevisionOf(this.server)) return true;
     return this.endReason() === undefined && this.authorize(watcher) === 'allowed';
+  }
+
+  /**
+   * A lock's holder watches only for the deletion of its key, and the next holder does not wait for it.
+   * So the pause of such a watcher ends with its first withheld event.
+   */
+  onWithheld(watcher: Watcher): void {
+    if (watcher.end !== '' || (watcher.variant & WatchVariant.noPut) === 0) return;
+    this.server.host.timers.endOfTurn(() => {
+      if (this.isPaused(watcher)) this.denyPaused();
+    });
   }
 
   isPaused(watcher: Watcher): boolean {
@@ -146,11 +157,12 @@ export class WatchAccess {
     const [firstEndUs] = this.paused?.values() ?? [];
     if (firstEndUs === undefined) return;
     const leftMs = (firstEndUs - this.server.host.clock.monotonicUs()) / 1000;
-    if (leftMs > 0) {
-      this.expireAfter(Math.ceil(leftMs));
-      return;
-    }
-    const denied = [...this.paused.keys()];
+    if (leftMs > 0) this.expireAfter(Math.ceil(leftMs));
+    else this.denyPaused();
+  }
+
+  private denyPaused(): void {
+    const denied = [...(this.paused?.keys() ?? [])];
     this.stream.deny(denialStatus(this.liveWatchers().length - denied.length), denied);
   }
 }

@@ -463,7 +463,11 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
 
   /** Of the stream, and of its connection, which many streams may share. A paused watcher has none. */
   hasRoom(watcher: Watcher): boolean {
-    if (this.isFull || this.hasEnded || !this.access.allows(watcher)) return false;
+    if (this.isFull || this.hasEnded) return false;
+    if (!this.access.allows(watcher)) {
+      this.access.onWithheld(watcher);
+      return false;
+    }
     // failpoint: beforeSendWatchResponse defers this.goOn()
     if (this.call.hasRoom()) return true;
     if (!this.isWaiting) {

@@ -10,7 +10,10 @@ import { Code, type StatusCode } from '../../base/errors.js';
 import type { Clock, TimerHandle } from '../../host/host.js';
 import { warnOnce } from '../../host/warnings.js';
 import {
+  newPutRequest,
   newRangeRequest,
+  newRequestOp,
+  newTxnRequest,
   type RangeRequest,
   type RangeResponse,
 } from '../../wire/gen/etcdserverpb.js';
@@ -150,7 +153,7 @@ export class LeaderLoop {
       } catch (error) {
         // The work's own denial is a mistake in the setup, unless the election is denied too.
         if (error instanceof EtcdError && isAccessLoss(error))
-          this.retriesDenial = !(await this.isReadable(place, run.signal));
+          this.retriesDenial = !(await this.isWritable(place, run.signal));
         // Each library reports an abort in its own way.
         throw run.signal.aborted ? run.signal.reason : error;
       } finally {
@@ -160,8 +163,13 @@ export class LeaderLoop {
     });
   }
 
-  private isReadable({ key }: Place, signal: AbortSignal): Promise<boolean> {
-    return read(this.caller, { key }, signal).then(
+  /** The server authorizes both branches of a transaction, but runs only the first of this one. */
+  private isWritable({ key }: Place, signal: AbortSignal): Promise<boolean> {
+    const { caller } = this;
+    const requestPut = newPutRequest({ key, prevKv: true });
+    const request = newTxnRequest({ failure: [newRequestOp({ requestPut })] });
+    const send = (): Promise<unknown> => caller.unary(kvMethods.txn, request, { signal });
+    return persistently(caller, { signal }, send).then(
       () => !signal.aborted,
       () => false,
     );

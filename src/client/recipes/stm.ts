@@ -52,6 +52,11 @@ import { retained } from '../calls/ownership.js';
 const PAUSE_COMMITS_MAX = 30;
 /** A slower commit, or a rejection by a tenant's rate limit, counts as this long. */
 const COMMIT_MS_MAX = 2000;
+/** With quick commits, it is this long for each pausing call. A few rivals must not wait for seconds. */
+const PAUSE_MS_PER_CALL = 50;
+
+/** The number of pausing calls of a process's clients. They share its clock. */
+const pausing = new WeakMap<object, number>();
 
 /** What each level promises: all reads as of one revision; what may not have changed until then. */
 const ISOLATIONS = {
@@ -116,7 +121,7 @@ export async function runStm<Result>(
   asFunction(work, 'work');
   const options = checkOptions(given, STM_CHECKS);
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
-  const { clock, random } = caller.connection.host;
+  const { clock } = caller.connection.host;
   let reads: readonly Read[] = [];
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
     let commitMs = 0;
@@ -134,8 +139,7 @@ export async function runStm<Result>(
       // The revision that this run reads at was compacted meanwhile: a newer one will do.
       else if (error.reason !== 'compacted') throw error;
     }
-    if (attempt < attemptsMax)
-      await sleep(caller, random.below(longestPauseMs(attempt, commitMs) + 1), options.signal);
+    if (attempt < attemptsMax) await pause(caller, attempt, commitMs, options.signal);
   }
   const message = `etcdclient: the transaction conflicted with concurrent writes in all ${attemptsMax} attempts`;
   throw new EtcdError({ code: Code.aborted, message, reason: 'conflict' });
@@ -260,10 +264,21 @@ async function fetch(
  * The pause grows until the rivals' attempts no longer overlap. It starts from the duration of the
  * commit, which reflects the distance to the cluster, its load and a tenant's rate limit.
  */
-function longestPauseMs(attempt: number, commitMs: number): number {
+async function pause(
+  caller: Caller,
+  attempt: number,
+  commitMs: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { clock, random } = caller.connection.host;
+  const count = (pausing.get(clock) ?? 0) + 1;
   const firstMs = Math.max(CLIENT_STM_PAUSE_MS, Math.floor(Math.min(commitMs, COMMIT_MS_MAX)));
-  return Math.min(
-    firstMs * 2 ** attempt,
-    Math.max(CLIENT_STM_PAUSE_MS_MAX, PAUSE_COMMITS_MAX * firstMs),
-  );
+  const crowdMs = Math.min(PAUSE_MS_PER_CALL * count, CLIENT_STM_PAUSE_MS_MAX);
+  const limitMs = Math.max(crowdMs, PAUSE_COMMITS_MAX * firstMs);
+  pausing.set(clock, count);
+  try {
+    await sleep(caller, random.below(Math.min(firstMs * 2 ** attempt, limitMs) + 1), signal);
+  } finally {
+    pausing.set(clock, (pausing.get(clock) ?? 1) - 1);
+  }
 }
