@@ -306,7 +306,9 @@ export class Store implements Backend {
     this.timer = this.host.timers.after(this.intervalMs || BATCH_INTERVAL_MS, () => {
       const ageMs = waitedMs + BATCH_INTERVAL_MS;
       const isSteady = this.index > knownIndex && this.openBytes < SMALL_BATCH_BYTES;
-      if (this.intervalMs === 0 && isSteady && ageMs < BATCH_AGE_MS_MAX) this.startTimer(ageMs);
+      // A new member has no record of its history until its first commit.
+      const mayWait = this.intervalMs === 0 && this.durableIndex > 0;
+      if (mayWait && isSteady && ageMs < BATCH_AGE_MS_MAX) this.startTimer(ageMs);
       else this.commitSoon();
     });
   }

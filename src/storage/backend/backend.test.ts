@@ -124,7 +124,7 @@ test('steady small writes are committed when they pause, or after a second', () 
     }
     return times;
   };
-  assert.deepEqual(commitTimes({}, 1000), [1000, 1400]);
+  assert.deepEqual(commitTimes({}, 1000), [100, 1100, 1400]);
   assert.equal(commitTimes({}, 30_000).length, 13);
   assert.equal(commitTimes({ batchIntervalMs: 100 }, 1000).length, 13);
 });
