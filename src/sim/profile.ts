@@ -87,7 +87,7 @@ export function drawMemberOptions(config: Prng): MemberOptions {
     snapshotCatchupEntries: config.between(5, 200),
     snapshotsMax: config.between(1, 3),
     walsMax: config.between(1, 3),
-    backendBatchIntervalMs: orAdaptive(config.between(5, 400)),
+    backendBatchIntervalMs: config.between(5, 400),
     backendBatchOperationsMax: config.between(5, 2000),
     // From a part of the database to more than all of it.
     pageCacheBytes: config.between(16, 160) * 4096,
@@ -115,9 +115,4 @@ export function singleMemberOptions(): MemberOptions {
     initialCluster: new Map([['m1', peerUrls]]),
     walSegmentBytes: 131_072,
   };
-}
-
-/** A quarter of the members have the default. */
-function orAdaptive(batchIntervalMs: number): number {
-  return batchIntervalMs > 300 ? 0 : batchIntervalMs;
 }

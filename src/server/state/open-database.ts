@@ -3,6 +3,7 @@
 // Boot opens the member's own that way, and a member that was sent a snapshot the one it got. A
 // record that cannot be makes the file a damaged one: it is refused in one line, unchanged.
 
+import { BATCH_INTERVAL_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import { DamagedRecord } from '../../mvcc/damaged-record.js';
 import { Restore } from '../../mvcc/restore.js';
@@ -19,15 +20,19 @@ import { DatabaseCheck } from './database-check.js';
 import type { MemberOptions } from '../../config/member-options.js';
 import type { V2Store } from '../v2-store/v2-store.js';
 
+/** The log is cut only behind a commit, so a second between commits would exceed a lower limit. */
+const SHORT_LOG_ENTRIES = 1000;
+
 /** How the database of a member is kept, wherever it came from. */
 export function databaseOptions(
   member: MemberOptions,
   logger: Logger,
   metrics: StorageMetrics,
 ): Omit<BackendOptions, 'path' | 'onFatal'> {
+  const hasShortLog = member.snapshotCatchupEntries < SHORT_LOG_ENTRIES;
   return {
     logger,
-    batchIntervalMs: member.backendBatchIntervalMs,
+    batchIntervalMs: member.backendBatchIntervalMs || (hasShortLog ? BATCH_INTERVAL_MS : 0),
     batchOpsMax: member.backendBatchOperationsMax,
     cacheBytes: member.pageCacheBytes,
     openBytesMax: member.openBatchBytes,

@@ -40,6 +40,8 @@ test('a real site runs programs with faults, and leaves nothing behind', { skip 
     const member = await serve(machine, { fault: { call: 'rename', nth: 999, effect: 'kill' } });
     assert.equal(await machine.start('etcdctl', ['put', 'k'], { stdin: 'v' }).exited, 0);
     const save = ['snapshot', 'save', 'saved.db'];
+    // The member would stop if its commit of that put found the disk full.
+    await site.sleep(1000);
     machine.setFull(true);
     const full = machine.start('etcdctl', save);
     assert.notEqual(await full.exited, 0);
