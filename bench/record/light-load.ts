@@ -76,7 +76,8 @@ export const LIGHT: Scenario = {
     const pace = { perSecond: 50, durationMs: scaled(PHASE_MS) };
     const puts = (): Promise<void> => paced(cluster, pace, ({ kv }, key) => kv.put(key, VALUE));
     const fresh = await cpuDuring(cluster, puts);
-    const warmUp = { command: put(VALUE.length), connections: 3, clients: 9 };
+    // Small values keep the WAL in its first quarter, where zero-filling has its long-run rate.
+    const warmUp = { command: put(100), connections: 3, clients: 9 };
     await runTool(cluster.toolFlags, { ...warmUp, total: scaled(15_000) });
     const warm = await cpuDuring(cluster, puts);
     // The tool has not warmed up the watches.

@@ -149,7 +149,7 @@ export class NumberedSearch {
 
   private enter(page: number): void {
     const { cache } = this;
-    if (this.isOnePass) cache.locateOnce(page);
+    if (this.isOnePass) cache.locateOnce(page, true);
     else cache.locate(page);
     this.bytes = cache.bytes;
     this.view = cache.view;

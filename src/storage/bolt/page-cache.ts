@@ -132,10 +132,10 @@ export class PageCache {
   }
 
   /** Like `locate`, but an uncached leaf stays uncached, and is valid only until the next call. */
-  locateOnce(page: number): void {
+  locateOnce(page: number, isLookup = false): void {
     this.window ??= new ScanWindow(this.file, this.pageSizeBytes);
     const { bytes, view } = this.window;
-    const base = this.isHere(page) ? -1 : this.window.load(page);
+    const base = this.isHere(page) ? -1 : this.window.load(page, isLookup);
     const span = base < 0 ? 0 : pageOverflow(view, base) + 1;
     if (base < 0 || page + span > this.pagesEnd || pageFlags(view, base) !== FLAG_LEAF) {
       this.locate(page);

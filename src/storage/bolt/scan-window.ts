@@ -18,6 +18,7 @@ export class ScanWindow {
   /** The window holds pages [first, end). */
   private first = 0;
   private end = 0;
+  private lastSpan = 1;
 
   constructor(file: DiskFile, pageSizeBytes: number) {
     this.file = file;
@@ -31,14 +32,21 @@ export class ScanWindow {
     this.first = this.end;
   }
 
-  /** Returns the offset of a page with all its overflow, or -1 if it does not fit or is cut off. */
-  load(page: number): number {
+  /**
+   * Returns the offset of a page with all its overflow, or -1 if it does not fit or is cut off.
+   * A lookup at a scattered position reads nothing ahead.
+   */
+  load(page: number, isLookup = false): number {
     const isConsecutive = page >= this.first && page <= this.end;
     const grown = isConsecutive ? 2 * (this.end - this.first) : 0;
-    const pages = Math.min(Math.max(grown, FIRST_READ_PAGES), WINDOW_PAGES);
+    const pages = Math.min(
+      Math.max(grown, isLookup ? this.lastSpan : FIRST_READ_PAGES),
+      WINDOW_PAGES,
+    );
     if (page < this.first || page >= this.end) this.read(page, pages);
     if (page >= this.end) return -1;
     const span = pageOverflow(this.view, (page - this.first) * this.pageSizeBytes) + 1;
+    this.lastSpan = span <= WINDOW_PAGES ? span : 1;
     if (page + span > this.end && span <= WINDOW_PAGES) {
       if (page + span - this.first <= WINDOW_PAGES) this.extendTo(page + span);
       else this.read(page, WINDOW_PAGES);
