@@ -54,3 +54,15 @@ test('leaves of every span are whole, unless they exceed the window or the file'
   }
   assert.equal(leavesOf(33).window.load(33), -1);
 });
+
+test('scattered lookups read one page each, and consecutive ones read ahead', () => {
+  const sizes = [];
+  const readAt = ({ length }) => {
+    sizes.push(length / 4096);
+    return length;
+  };
+  const window = new ScanWindow({ readAt }, 4096);
+  for (const page of [100, 300, 200, 201, 202, 203]) window.load(page, true);
+  window.load(900);
+  assert.deepEqual(sizes, [1, 1, 1, 2, 4, 4]);
+});
