@@ -22,12 +22,14 @@ export function secondClusterText(own: Claim, rival: Rival, outcome: Outcome): s
 function stepText(own: Claim, rival: Rival, outcome: Outcome): string {
   const quorum = 'url' in rival ? undefined : rival;
   // Clients may have seen the raised revision of a recovered cluster, which only a later recovery passes.
-  const raise = quorum?.source ? ', and run "etcdutl recover --in-place" on this directory' : '';
+  const raise = quorum?.source
+    ? ', and run "etcdutl recover --in-place" here, deleting nothing'
+    : '';
   if (outcome === 'has-newer-data')
     return `That cluster's data is older: stop its members until they have joined this one${raise}`;
-  const apart = own.kind === 'restored' ? '--restore-check=false' : 'its own peer URL';
+  const apart = own.kind === 'restored' ? '--restore-check=false' : 'a peer URL of its own';
   if (outcome === 'maybe-copy')
-    return `This process is not reachable at its peer URL. If it is a copy, ${own.kind === 'recovered' ? 'recover it again with' : 'give it'} ${apart}`;
+    return `This process is not reachable at its peer URL. If it is a copy, ${own.kind === 'recovered' ? 'recover it --in-place with' : 'give it'} ${apart}`;
   const goal = quorum && !quorum.standing ? 'If that cluster has your data' : 'To keep that side';
   if (listedUrlsOf(own, rival)) return `${goal}, remove the flag`;
   if (own.kind === 'forced') return `${goal}, remove the flag and ${JOIN_ADVICE}`;
@@ -45,7 +47,7 @@ function describe(rival: Rival): [who: string, position: string] {
   const who = `cluster ${hex(clusterId)} (${members.map(({ id, name }) => name || hex(id)).join(', ')}) has a quorum`;
   if (standing === undefined) return [who, 'does not report its revision'];
   const writes = source && standing.revision - source.startRevision;
-  const origin = source ? `, ${writes} writes after a recovery from ${positionText(source)}` : '';
+  const origin = source ? `, ${writes} past its recovery from ${positionText(source)}` : '';
   return [who, `revision ${standing.revision}${origin}`];
 }
 

@@ -230,7 +230,7 @@ test('a running recovery counts by its source, not by its raised revision', () =
   const { world } = start({ 2: { ...QUORUM, ...peer } }, { recoveredFrom: SOURCE });
   assert.match(
     world.result(),
-    /revision 101, 1 writes after a recovery from revision 5 .*older: .*, and run "etcdutl recover/,
+    /revision 101, 1 past its recovery from revision 5 .*older: .*, and run "etcdutl recover/,
   );
 });
 
@@ -240,7 +240,7 @@ test('a restored copy starts beside its running original, and a recovered one ne
   assert.deepEqual([copy.result(), copy.loneRestore], [undefined, undefined]);
   assert.match(
     start({ 1: QUORUM, 2: QUORUM }).world.result(),
-    /recover it again with its own peer URL/,
+    /recover it --in-place with a peer URL of its own/,
   );
   const { world } = start({ 1: {}, 2: QUORUM }, restored);
   assert.match(world.result(), /If it is a copy, give it --restore-check=false\. /);

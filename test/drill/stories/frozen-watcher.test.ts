@@ -18,3 +18,15 @@ story('a physical compaction outlasts a watcher that froze in a large delete', a
   assert.match(await a.run(`etcdctl compaction --physical ${revision}`), /^compacted revision/);
   assert.ok(stage.site.nowMs() - startMs > 5000, 'it has waited for the watcher');
 });
+
+story('it still times out if the member is frozen or down', async (stage) => {
+  const [a] = stage.hosts('a');
+  await stage.bootstrap([a]);
+  for (const signal of ['SIGSTOP', 'SIGKILL']) {
+    a.process.kill(signal);
+    const args = [`--endpoints=${a.clientUrl}`, 'compaction', '--physical', '1'];
+    const command = a.machine.start('etcdctl', args);
+    await stage.site.sleep(10_000);
+    assert.equal(command.exitCode, 1);
+  }
+});

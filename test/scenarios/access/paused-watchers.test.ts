@@ -6,6 +6,7 @@ import { SHARED_MARK } from '../../../src/api/methods/sharing.js';
 import {
   decodeWatchResponse,
   encodeWatchRequest,
+  newWatchCreateRequest,
   newWatchRequest,
 } from '../../../src/wire/gen/etcdserverpb.js';
 import type { Call } from '../grpc-of-member.js';
@@ -239,4 +240,24 @@ test('a grant just before the end of the pause counts', () => {
   users.call('Auth.RoleGrantPermission', root, { name: 'alice', perm: RANGE });
   users.wait(300);
   assert.deepEqual([received(watch), watch.status()], [['a'], undefined]);
+});
+
+test("only a watcher of one key's deletion ends at its first withheld event", () => {
+  const users = start();
+  put(users, 'a');
+  const requests = [{ key: 'a', filters: [0] }, { ...RANGE, filters: [0] }, { key: 'a' }];
+  const watches = requests.map((fields) => {
+    const watch = users.watch(users.login('alice'));
+    send(watch, { createRequest: newWatchCreateRequest(fields) });
+    return watch;
+  });
+  const ended = () => {
+    users.wait(500);
+    return watches.map((watch) => watch.status() !== undefined);
+  };
+  users.wait(500);
+  revoke(users);
+  assert.deepEqual(ended(), [false, false, false]);
+  users.asRoot('KV.DeleteRange', { key: 'a' });
+  assert.deepEqual(ended(), [true, false, false]);
 });

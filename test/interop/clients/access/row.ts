@@ -28,7 +28,9 @@ interface Cell extends Watcher {
 /** With `proxyBinary`, the watchers connect through that program's gRPC proxy. */
 export async function startRow(t: TestContext, change: Change, proxyBinary?: string): Promise<Row> {
   const member = await startServer(t, { flags: ['--bcrypt-cost=4', ...(change.flags ?? [])] });
-  const { rpc } = openClient(t, { endpoints: member.clientUrl, account: { ...APP, user: 'root' } });
+  const account = { ...APP, user: 'root' };
+  // The members of all rows start at once.
+  const { rpc } = openClient(t, { endpoints: member.clientUrl, account, timeoutMs: 60_000 });
   for (const name of ['root', 'app']) {
     await rpc.auth.userAdd({ name, password: APP.password });
     await rpc.auth.roleAdd({ name });

@@ -16,6 +16,8 @@ export async function compaction(call: Invocation): Promise<void> {
   const client = await call.connect(undefined);
   const physical = call.flags.boolean('physical');
   // The removal takes as long as the database is large, and may first wait for a stalled watcher.
+  // So another request has to show within the usual timeout that the endpoint responds.
+  if (physical) await client.rpc.cluster.memberList({}, call.limit);
   const limit = physical ? call.givenLimit : call.limit;
   await client.rpc.kv.compact({ revision: Number(revision), physical }, limit);
   call.say(`compacted revision ${revision}`);
