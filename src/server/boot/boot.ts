@@ -328,10 +328,8 @@ class Boot {
         this.run(storeOrigin, opened, () => this.resume(opened, replay, { founding, forced }));
       }
     };
-    const next = (): void => {
-      if (founding !== undefined || !member.forceNewCluster) resume(false);
-      else this.decideForce(opened, replay, resume);
-    };
+    const mayForce = founding === undefined && member.forceNewCluster;
+    const next = (): void => (mayForce ? this.decideForce(opened, replay, resume) : resume(false));
     const isInPlace = this.swap?.recovery !== undefined;
     const recovered = { paths: this.paths, opened, replay, isInPlace };
     this.run(findOrigin, opened, () => {

@@ -30,10 +30,7 @@ export function heal(
     log.info('recovered v3 backend from snapshot', { 'snapshot-index': replay.snapshot.index });
     return;
   }
-  if (finding.kind === 'lifted-verdict') {
-    removeVerdict(host.disk, paths);
-    return;
-  }
-  if (finding.kind === 'stale-verdict') removeVerdict(host.disk, paths);
+  if (['stale-verdict', 'lifted-verdict'].includes(finding.kind)) removeVerdict(host.disk, paths);
+  if (finding.kind === 'lifted-verdict') return;
   log.warn('recovered from the files of this member; check the disk', { reason: finding.evidence });
 }

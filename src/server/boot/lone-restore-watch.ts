@@ -7,7 +7,6 @@
 
 import { PEER_REDIAL_MS } from '../../base/limits.js';
 import { hasAddress } from '../../cluster/predecessors.js';
-import type { TimerHandle } from '../../host/host.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
 import type { Question } from '../consensus/ask-member.js';
 import { askHash, HASH_TIMEOUT_MS } from '../maintenance/peer-hashes.js';
@@ -33,10 +32,10 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
   const { host, dialingUrls = [] } = ports;
   const { urls: ownUrls, position } = restore;
   const pending = new Map<string, Question>();
-  let timer: TimerHandle;
+  const endUs = host.clock.monotonicUs() + DURATION_MS * 1000;
 
   const cancel = (): void => {
-    for (const each of [timer, deadline, ...pending.values()]) each.cancel();
+    for (const each of [timer, ...pending.values()]) each.cancel();
   };
   /** A single member may be another lone restore, which has the same default URL. */
   const isOldCluster = ({ clusterId, members }: PeerReport): boolean =>
@@ -76,7 +75,7 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
       else pending.delete(url);
     });
   const round = (): void => {
-    if (ports.memberCount() > 1) {
+    if (ports.memberCount() > 1 || host.clock.monotonicUs() >= endUs) {
       cancel();
       return;
     }
@@ -86,7 +85,6 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
     timer = host.timers.after(INTERVAL_MS, round);
   };
 
-  const deadline = host.timers.after(DURATION_MS, cancel);
-  timer = host.timers.after(0, round);
+  let timer = host.timers.after(0, round);
   return { cancel };
 }
