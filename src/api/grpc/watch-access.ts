@@ -64,6 +64,8 @@ export class WatchAccess {
    */
   onWithheld(watcher: Watcher): void {
     if (watcher.end !== '' || (watcher.variant & WatchVariant.noPut) === 0) return;
+    // The inner watches of the Lock and Election services belong to waiters.
+    if (this.stream.call.peer.identify !== undefined) return;
     this.server.host.timers.endOfTurn(() => {
       if (this.isPaused(watcher)) this.denyPaused();
     });
