@@ -23,6 +23,8 @@ interface Fields {
 /** Other parsers, such as Ansible's, read these words as booleans or null. */
 const KEYWORD = /^(y|n|yes|no|on|off|true|false|null)$/i;
 const PLAIN = /^([A-Za-z/_][\w./@-]*|\d+[KMGT]i?B)$/;
+/** YAML allows 1,024 characters before the colon of a key without "?". */
+const IMPLICIT_KEY_MAX = 1000;
 
 export function documentOf(cluster: ClusterAccess): Fields {
   const roles = [...cluster.roles]
@@ -42,8 +44,10 @@ export function documentOf(cluster: ClusterAccess): Fields {
 export function yamlLines(fields: Fields): string[] {
   return Object.entries(fields).flatMap(([name, value]) => {
     const nested = blockLines(value).map((line) => `  ${line}`);
-    const key = `${flowText(name)}:`;
-    return nested.length === 0 ? `${key} ${flowText(value)}` : [key, ...nested];
+    const key = flowText(name);
+    const explicitKey = key.length > IMPLICIT_KEY_MAX ? [`? ${key}`] : [];
+    const head = explicitKey.length === 0 ? `${key}:` : ':';
+    return [...explicitKey, nested.length === 0 ? `${head} ${flowText(value)}` : head, ...nested];
   });
 }
 

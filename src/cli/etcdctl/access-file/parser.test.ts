@@ -88,6 +88,7 @@ test('an export needs no change, and means the same in YAML 1.1', async () => {
     '\ufeffé\ufffd\u2028😀',
     '*',
     '1KB',
+    'n'.repeat(1100),
   ];
   const keys = [
     ...names.map((name) => Buffer.from(name).toString('latin1')),
