@@ -1,5 +1,5 @@
 // Starts a program from V8 bytecode that its first run saved, which is faster than parsing it.
-// Node's own compile cache needs Node 22, and holds only the functions that the first run called.
+// Node's own compile cache needs Node 22.
 //
 // Bytecode is executable, so each user has a private folder, and files of other users are ignored.
 // A file appears by rename after fsync, so concurrent starts and power loss leave no partial one.
@@ -15,7 +15,7 @@ const { crc32 } = require('node:zlib');
 
 /** Older files are deleted. They belong to other versions of Node or other installations. */
 const FILES_MAX = 32;
-/** Commands that scripts and probes run often. A cache of their functions alone loads much faster. */
+/** Commands that scripts and probes run often. Each has a cache of its own functions. */
 const OWN_CACHE = ['put', 'get', 'del', 'txn', 'lease', 'member', 'endpoint'];
 const CHECKSUM_BYTES = 4;
 const standalone = typeof IS_STANDALONE === 'undefined' ? undefined : require('./standalone.js');
@@ -89,21 +89,12 @@ function readCache(path, bundle, source) {
   return script;
 }
 
-function compileAll(bundle, source) {
-  const { setFlagsFromString } = require('node:v8');
-  // Without this, the cache would hold only top-level code.
-  setFlagsFromString('--no-lazy');
-  const script = compile(bundle, source);
-  setFlagsFromString('--lazy');
-  return script;
-}
-
-/** Saves only the functions that have been called by the time that `when` chooses. */
+/** Saves the functions that have been called when `when` chooses. Compiling all would take 40 MiB. */
 function compileAndSave(path, bundle, source, when) {
   const script = compile(bundle, source);
   when(() => {
     try {
-      writeCache(path, source, () => script);
+      writeCache(path, source, script);
     } catch {
       // The next run starts from the source again.
     }
@@ -115,12 +106,11 @@ function afterSuccess(save) {
   process.once('exit', (status) => status === 0 && save());
 }
 
-function writeCache(path, source, getScript) {
+function writeCache(path, source, script) {
   const temporary = `${path}.${Math.random().toString(36).slice(2)}`;
-  // Opened first, so that a read-only file system does not cost a full compilation at each start.
+  // Opened first, so that a read-only file system does not cost a serialization at each start.
   const file = fs.openSync(temporary, 'wx', 0o600);
   try {
-    const script = getScript();
     const bytecode = script.createCachedData();
     const checksum = Buffer.alloc(CHECKSUM_BYTES);
     checksum.writeUInt32LE(checksumOf(source, bytecode));
@@ -128,7 +118,6 @@ function writeCache(path, source, getScript) {
     fs.fsyncSync(file);
     fs.renameSync(temporary, path);
     removeOldest(dirname(path));
-    return script;
   } finally {
     fs.closeSync(file);
     fs.rmSync(temporary, { force: true });
@@ -152,11 +141,8 @@ function cachedScript(name, bundle) {
     const source = readSource(bundle);
     const cached = readCache(path, bundle, source);
     if (cached !== undefined) return cached;
-    if (command) return compileAndSave(path, bundle, source, afterSuccess);
-    // A server would keep the 40 MiB that compiling everything takes. It saves once its modules have
-    // loaded, which is before it changes V8's flags.
-    if (name === 'etcd') return compileAndSave(path, bundle, source, queueMicrotask);
-    return writeCache(path, source, () => compileAll(bundle, source));
+    // A server saves once its modules have loaded, which is before it changes V8's flags.
+    return compileAndSave(path, bundle, source, name === 'etcd' ? queueMicrotask : afterSuccess);
   } catch {
     return undefined;
   }

@@ -51,11 +51,13 @@ test('the code cache', async (t) => {
   await t.test('concurrent first runs leave one file, which V8 accepts', async () => {
     await Promise.all([start(), start(), start()]);
     assert.equal(files().length, 1);
+    const bundleBytes = fs.statSync(join(root, 'dist/bin/etcdctl.cjs')).size;
+    assert.ok(fs.statSync(files()[0]).size < 2 * bundleBytes, 'uncalled code is not compiled');
     assert.match(await start(), HIT);
     assert.deepEqual(fs.readdirSync(join(root, 'dist/bin')), ['etcdctl.cjs']);
   });
   await t.test(
-    'a frequent command saves its own, smaller file after a successful run',
+    'a frequent command saves its own file after a successful run',
     async () => {
       const put = (...args) =>
         promisify(execFile)(
@@ -70,8 +72,7 @@ test('the code cache', async (t) => {
       assert.equal(files().length, 1);
       assert.match((await put('--help')).stdout, WRITTEN);
       assert.match((await put('--help')).stdout, HIT);
-      const [own, whole] = files();
-      assert.ok(fs.statSync(own).size < 0.7 * fs.statSync(whole).size);
+      const own = files().find((path) => path.includes('etcdctl-put-'));
       damage(own, zeroBlock);
       assert.match((await put('--help')).stdout, WRITTEN);
       assert.match((await put('--help')).stdout, HIT);
