@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { story } from './stage.js';
 
-story('a physical compaction outlasts a watcher that froze in a large delete', async (stage) => {
+async function freezeWatcher(stage) {
   const [a] = stage.hosts('a');
   await stage.bootstrap([a]);
   const { kv } = stage.site.client({ endpoints: [a.clientUrl] });
@@ -14,6 +14,11 @@ story('a physical compaction outlasts a watcher that froze in a large delete', a
   watcher.kill('SIGSTOP');
   await a.run('etcdctl del --prefix k');
   const { revision } = await kv.put('last', '');
+  return { a, revision };
+}
+
+story('a physical compaction outlasts a watcher that froze in a large delete', async (stage) => {
+  const { a, revision } = await freezeWatcher(stage);
   const startMs = stage.site.nowMs();
   assert.match(await a.run(`etcdctl compaction --physical ${revision}`), /^compacted revision/);
   assert.ok(stage.site.nowMs() - startMs > 5000, 'it has waited for the watcher');
@@ -29,4 +34,18 @@ story('it still times out if the member is frozen or down', async (stage) => {
     await stage.site.sleep(10_000);
     assert.equal(command.exitCode, 1);
   }
+});
+
+story('it times out if the member hangs after its first response', async (stage) => {
+  const { a, revision } = await freezeWatcher(stage);
+  // A member with a hung disk responds to keepalives.
+  const line = `--endpoints=${a.clientUrl} --keepalive-time=1h compaction --physical ${revision}`;
+  const command = a.machine.start('etcdctl', line.split(' '));
+  await stage.site.sleep(2000);
+  a.process.kill('SIGSTOP');
+  await stage.site.sleep(25_000);
+  assert.equal(command.exitCode, undefined);
+  await stage.site.sleep(10_000);
+  assert.equal(command.exitCode, 1);
+  assert.match(command.stderr, /context deadline exceeded/);
 });

@@ -4,6 +4,9 @@ import { ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import { parseInteger } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
 
+/** The removal may first wait ten seconds for a stalled watcher. */
+const PHYSICAL_LIMIT = { timeoutMs: 30_000 };
+
 export async function compaction(call: Invocation): Promise<void> {
   const operand = onlyOperand(call, 'compaction command needs 1 argument');
   const revision = parseInteger(operand, { base: 10 });
@@ -15,10 +18,9 @@ export async function compaction(call: Invocation): Promise<void> {
   }
   const client = await call.connect(undefined);
   const physical = call.flags.boolean('physical');
-  // The removal takes as long as the database is large, and may first wait for a stalled watcher.
-  // So another request has to show within the usual timeout that the endpoint responds.
+  // Another request has to show within the usual timeout that the endpoint responds.
   if (physical) await client.rpc.cluster.memberList({}, call.limit);
-  const limit = physical ? call.givenLimit : call.limit;
+  const limit = physical && !call.flags.isGiven('command-timeout') ? PHYSICAL_LIMIT : call.limit;
   await client.rpc.kv.compact({ revision: Number(revision), physical }, limit);
   call.say(`compacted revision ${revision}`);
 }
