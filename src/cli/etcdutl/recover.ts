@@ -24,7 +24,7 @@ import { sampleAll } from '../../restore/recover/source.js';
 import type { DirectorySurvey } from '../../restore/salvage/directory-survey.js';
 import type { Succession } from '../../server/snapshots/snapshot-restoration.js';
 import { type Opened, revisionOf } from '../../server/state/open-database.js';
-import { writeOrigin } from '../../storage/archive/ancestry-file.js';
+import { readOrigin, writeOrigin } from '../../storage/archive/ancestry-file.js';
 import { checkVerdict } from '../../storage/verdict-file.js';
 import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import { requireFormat } from '../keys/key-text.js';
@@ -84,6 +84,12 @@ function failure(message: string): Failure {
 
 function undecided(reason: string): Failure {
   return failure(`cannot choose a source: ${reason}. Nothing was written; pass only one source`);
+}
+
+/** A recovered member that has never started is still in term 1, so the archive knows only its origin. */
+function archivedClusterId({ host, paths, log }: DirectorySurvey): string | undefined {
+  const origin = log.termAt(log.lastIndex) === 1 ? readOrigin(host.disk, paths.memberDir) : '';
+  return origin || (log.clusterId === undefined ? undefined : hex(log.clusterId));
 }
 
 class Recovery {
@@ -228,9 +234,9 @@ class Recovery {
     await restored(host, silentLogger, options, async (_host, memberDir) => {
       const { predecessors = [] } = await this.build(plans, join(memberDir, 'snap', 'db'));
       listed.push(...predecessors);
-      const ownClusterId = isSuccessorOf(replaced) ? old?.log.clusterId : undefined;
+      const ownId = old && isSuccessorOf(replaced) ? archivedClusterId(old) : undefined;
       const isListed = isSuccessorOf(listed) || this.call.flags.boolean('continue-backup');
-      backup = this.linkArchive(memberDir, isListed, ownClusterId);
+      backup = this.linkArchive(memberDir, isListed, ownId);
       this.progress.report('writing the new cluster');
     });
     const isClone = !isSuccessorOf([...listed, ...replaced]);
@@ -274,16 +280,15 @@ class Recovery {
 
   /**
    * A successor takes the address of an old member. A clone cannot, because that member still has it.
-   * `ownClusterId` is that of the member whose directory and address it takes.
+   * `ownId` is the archived cluster ID of the member whose directory and address it takes.
    */
   private linkArchive(
     memberDir: string,
     isListed: boolean,
-    ownClusterId: bigint | undefined,
+    ownId: string | undefined,
   ): NewCluster['backup'] {
     const { disk } = this.host;
     const archive = this.sources.find((source) => source.kind === 'archive');
-    const ownId = ownClusterId === undefined ? undefined : hex(ownClusterId);
     if (archive !== undefined && (isListed || archive.clusterId === ownId)) {
       recordOrigin(disk, memberDir, archive.histories, archive.range);
       return 'continues';

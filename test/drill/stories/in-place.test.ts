@@ -269,6 +269,23 @@ story('a backup is recovered at a revision or a time, and goes on uploading', as
   assert.equal(await a.get('key'), 'latest');
 });
 
+story('the backup continues after a recovery of a recovery that never started', async (stage) => {
+  const [a] = stage.hosts('a');
+  a.flags = `--backup-url=${stage.site.backupUrl}`;
+  await stage.bootstrap([a]);
+  await a.logged(/uploaded base snapshot/);
+  for (const value of ['first', 'second', 'third']) {
+    await a.run(`etcdctl put key ${value}`);
+    await a.run(`etcdctl snapshot save ${value}.db`);
+  }
+  await a.stop();
+  for (const file of ['first.db', 'second.db'])
+    await a.run(`etcdutl recover --in-place ${file} --data-dir=data`);
+  assert.match(await recoverInPlace(a, 'third.db'), /they add a timeline/);
+  await a.logged(/uploaded base snapshot/);
+  assert.match(await a.run(`etcdutl backup list ${stage.site.backupUrl}`), /timeline 2 of/);
+});
+
 story('flags that decide about data count beside a configuration file', async (stage) => {
   const [a, b] = stage.hosts('ab');
   await stage.bootstrap([a]);
