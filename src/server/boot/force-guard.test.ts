@@ -120,7 +120,7 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       [
         'Go etcd',
         { 2: { ...quorum(), ...goPeer('1 2 3') } },
-        /^refuse .*If that cluster has your data, remove the flag\. /,
+        /^refuse .*Check that cluster's data\. To keep it, remove the flag\. /,
       ],
       [
         'Go etcd responds first',

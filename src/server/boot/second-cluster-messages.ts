@@ -1,6 +1,6 @@
 // The one form of message for second-cluster-rule.ts: the cause, both positions, and one next step.
 
-import { JOIN_ADVICE, SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
+import { JOIN_ADVICE, KEEP_MEMBER_SECTION, SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
 import { hex } from '../../base/units.js';
 import type { DataPosition } from '../../cluster/restore-source.js';
 import { type Claim, listedUrlsOf, type Outcome, type Rival } from './second-cluster-rule.js';
@@ -16,7 +16,9 @@ export function secondClusterText(own: Claim, rival: Rival, outcome: Outcome): s
   const [who, theirs] = describe(rival);
   const note = own.kind === 'forced' ? "; a starting member's revision omits its WAL" : '';
   const positions = `This member has ${positionText(own.position)}, and the other side ${theirs}${note}`;
-  return `${CAUSES[own.kind]}: ${who}. ${positions}. Each side may have writes that the other lacks. ${stepText(own, rival, outcome)}. ${SECOND_CLUSTER_SECTION}`;
+  const keepsMember = outcome === 'has-newer-data' || outcome === 'maybe-copy';
+  const section = keepsMember ? SECOND_CLUSTER_SECTION : KEEP_MEMBER_SECTION;
+  return `${CAUSES[own.kind]}: ${who}. ${positions}. Each side may have writes that the other lacks. ${stepText(own, rival, outcome)}. ${section}`;
 }
 
 function stepText(own: Claim, rival: Rival, outcome: Outcome): string {
@@ -30,7 +32,8 @@ function stepText(own: Claim, rival: Rival, outcome: Outcome): string {
   const apart = own.kind === 'restored' ? '--restore-check=false' : 'a peer URL of its own';
   if (outcome === 'maybe-copy')
     return `This process is not reachable at its peer URL. If it is a copy, ${own.kind === 'recovered' ? 'recover it --in-place with' : 'give it'} ${apart}`;
-  const goal = quorum && !quorum.standing ? 'If that cluster has your data' : 'To keep that side';
+  // A higher revision proves nothing after a deliberate restore, or beside wiped members.
+  const goal = quorum ? "Check that cluster's data. To keep it" : 'To keep that side';
   if (listedUrlsOf(own, rival)) return `${goal}, remove the flag`;
   if (own.kind === 'forced') return `${goal}, remove the flag and ${JOIN_ADVICE}`;
   if (!own.isMoved) return `${goal}, ${JOIN_ADVICE}`;

@@ -32,7 +32,7 @@ story('a recovery beside a quorum is refused, also when that has gone later', as
   await a.run(IN_PLACE);
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);
-  assert.match(error, /To keep that side, run "etcdctl member join"/);
+  assert.match(error, /To keep it, run "etcdctl member join"/);
   await b.run('etcdctl put late in-the-old-cluster');
   await c.stop();
   a.start();
