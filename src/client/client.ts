@@ -336,6 +336,7 @@ export class Client extends Scope {
   close(): void {
     this.closed.abort();
     this.connection.close();
+    for (const wake of this.caller.wakeOnClose) wake();
   }
 
   [Symbol.dispose](): void {

@@ -59,6 +59,8 @@ export class Caller {
   sharesBytes = false;
   /** Whether the application has closed the client, or stopped its embedded server. */
   isClosed = (): boolean => false;
+  /** Ends long pauses when the client closes. The next request then fails. */
+  readonly wakeOnClose = new Set<() => void>();
   readonly order: CallOrder;
   readonly expiries: Expiries;
 

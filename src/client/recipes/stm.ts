@@ -123,6 +123,7 @@ export async function runStm<Result>(
   const { attemptsMax = CLIENT_STM_ATTEMPTS_MAX } = options;
   const { clock } = caller.connection.host;
   let reads: readonly Read[] = [];
+  let fastestMs = Number.POSITIVE_INFINITY;
   for (let attempt = 1; attempt <= attemptsMax; attempt++) {
     let commitMs = 0;
     try {
@@ -130,7 +131,9 @@ export async function runStm<Result>(
       const result = await work(run);
       const startUs = clock.monotonicUs();
       const committed = await run.commit();
-      commitMs = (clock.monotonicUs() - startUs) / 1000;
+      fastestMs = Math.min(fastestMs, (clock.monotonicUs() - startUs) / 1000);
+      // One slow commit may be a stall, which is over.
+      if (attempt > 1) commitMs = fastestMs;
       if ('revision' in committed) return { result, revision: committed.revision };
       reads = committed.conflict;
     } catch (error) {
@@ -262,7 +265,7 @@ async function fetch(
 
 /**
  * The pause grows until the rivals' attempts no longer overlap. It starts from the duration of the
- * commit, which reflects the distance to the cluster, its load and a tenant's rate limit.
+ * fastest commit, which reflects the distance to the cluster, its load and a tenant's rate limit.
  */
 async function pause(
   caller: Caller,
@@ -277,7 +280,8 @@ async function pause(
   const limitMs = Math.max(crowdMs, PAUSE_COMMITS_MAX * firstMs);
   pausing.set(clock, count);
   try {
-    await sleep(caller, random.below(Math.min(firstMs * 2 ** attempt, limitMs) + 1), signal);
+    const pauseMs = random.below(Math.min(firstMs * 2 ** attempt, limitMs) + 1);
+    await sleep(caller, pauseMs, signal, caller.wakeOnClose);
   } finally {
     pausing.set(clock, (pausing.get(clock) ?? 1) - 1);
   }
