@@ -1,6 +1,10 @@
 // The one form of message for second-cluster-rule.ts: the cause, both positions, and one next step.
 
-import { JOIN_ADVICE, KEEP_MEMBER_SECTION, SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
+import {
+  JOIN_ADVICE,
+  KEEP_MEMBER_SECTION,
+  SECOND_CLUSTER_SECTION,
+} from '../../base/operator-advice.js';
 import { hex } from '../../base/units.js';
 import type { DataPosition } from '../../cluster/restore-source.js';
 import { type Claim, listedUrlsOf, type Outcome, type Rival } from './second-cluster-rule.js';

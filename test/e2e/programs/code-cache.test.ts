@@ -56,29 +56,26 @@ test('the code cache', async (t) => {
     assert.match(await start(), HIT);
     assert.deepEqual(fs.readdirSync(join(root, 'dist/bin')), ['etcdctl.cjs']);
   });
-  await t.test(
-    'a frequent command saves its own file after a successful run',
-    async () => {
-      const put = (...args) =>
-        promisify(execFile)(
-          process.execPath,
-          ['--require=./probe.cjs', 'bin/etcdctl', 'put', ...args],
-          {
-            cwd: root,
-            env: { TMPDIR: root },
-          },
-        );
-      await assert.rejects(put(), /needs 1 argument/);
-      assert.equal(files().length, 1);
-      assert.match((await put('--help')).stdout, WRITTEN);
-      assert.match((await put('--help')).stdout, HIT);
-      const own = files().find((path) => path.includes('etcdctl-put-'));
-      damage(own, zeroBlock);
-      assert.match((await put('--help')).stdout, WRITTEN);
-      assert.match((await put('--help')).stdout, HIT);
-      fs.rmSync(own);
-    },
-  );
+  await t.test('a frequent command saves its own file after a successful run', async () => {
+    const put = (...args) =>
+      promisify(execFile)(
+        process.execPath,
+        ['--require=./probe.cjs', 'bin/etcdctl', 'put', ...args],
+        {
+          cwd: root,
+          env: { TMPDIR: root },
+        },
+      );
+    await assert.rejects(put(), /needs 1 argument/);
+    assert.equal(files().length, 1);
+    assert.match((await put('--help')).stdout, WRITTEN);
+    assert.match((await put('--help')).stdout, HIT);
+    const own = files().find((path) => path.includes('etcdctl-put-'));
+    damage(own, zeroBlock);
+    assert.match((await put('--help')).stdout, WRITTEN);
+    assert.match((await put('--help')).stdout, HIT);
+    fs.rmSync(own);
+  });
   await t.test('a truncated file is replaced', async () => {
     fs.truncateSync(files()[0], fs.statSync(files()[0]).size - 100_000);
     assert.match(await start(), WRITTEN);
