@@ -136,7 +136,7 @@ C2:
 C3:
   request: an invalid variable such as `ETCDCTL_DIAL_TIMEOUT=abc`
   theirs: ignored
-  ours: error, exit code 128
+  ours: ignored with a warning
   reason: Ignored settings are hard to diagnose
 C4:
   request: '`lease … -w protobuf`'

@@ -1,8 +1,8 @@
 // ETCDCTL_ variables: a global flag's name in capitals gives its value, where the flag does not.
 //
 // Given in both places is an error, even if both say the same: one of them would be ignored
-// silently. A variable that means nothing is warned about. A value that is none of its type is
-// refused; etcd's own tool drops it without a word. Source: etcd pkg/flags/flag.go.
+// silently. A variable that means nothing is warned about. So is an invalid value,
+// which Go's etcdctl ignores silently. Source: etcd pkg/flags/flag.go.
 
 import { nodeClock } from '../../host/node/node-clock.js';
 import { zapLogger } from '../log/zap-log.js';
@@ -49,8 +49,11 @@ export function readEnvironment(call: CommandContext): void {
     used.add(variable);
     const complaint = valueComplaint(row.type, value);
     if (complaint !== undefined) {
-      const message = `invalid value ${quote(value)} for ${variable}: ${complaint}`;
-      throw new Failure(ExitCode.badArguments, message);
+      const effect = row.type === 'bool' ? 'it counts as false' : 'the default applies';
+      call.warn(`Warning: invalid value ${quote(value)} for ${variable}: ${complaint}; ${effect}`);
+      // As in Go, so that ETCDCTL_INSECURE_TRANSPORT=no turns TLS on.
+      if (row.type === 'bool') flags.set(row.name, 'false');
+      continue;
     }
     const warning = strayWarning(variable, value);
     if (warning !== undefined) log.warn(warning, {});

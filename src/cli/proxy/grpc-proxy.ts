@@ -96,7 +96,8 @@ async function clusterOptions(
   const endpointOf = endpointReader(flags, ports);
   if (typeof endpointOf === 'string') throw refuse(call.errors, endpointOf);
   const discovered = await discoverMembers(call, ports, flags.text('cacert'));
-  const texts = discovered === undefined ? flags.list('endpoints') : urlsOf(discovered);
+  const given = flags.list('endpoints').filter((text) => text !== '');
+  const texts = discovered === undefined ? given : urlsOf(discovered);
   const endpoints = texts.map((text): Endpoint => {
     const endpoint = endpointOf(text);
     if (endpoint === undefined) throw refuse(call.errors, `invalid endpoint: ${quote(text)}`);

@@ -124,6 +124,24 @@ test('a certificate from a pipe serves every connection of a command', async (t)
   await sh.ok(`etcdctl ${tls} doctor`);
 });
 
+test('an empty item in the endpoints is skipped, unless it is the only one', async (t) => {
+  const { clientUrl } = await startServer(t);
+  const sh = shellOf(t);
+  await sh.ok(`etcdctl --endpoints=${clientUrl}, put k v`);
+  await sh.ok(`ETCDCTL_ENDPOINTS=', ${clientUrl}' etcdctl endpoint health`);
+  await sh.fails(`etcdctl --endpoints=,${clientUrl} move-leader 1`, /bad leader transferee/);
+  await sh.fails('etcdctl --endpoints=, put k v', /no available endpoints/);
+});
+
+test('an invalid variable of Go etcd is a warning, and has the effect that it has there', async (t) => {
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: (await startServer(t)).clientUrl });
+  const invalid = 'ETCDCTL_COMMAND_TIMEOUT=30 ETCDCTL_INSECURE_DISCOVERY=no';
+  const { stdout, stderr } = await sh.ok(`${invalid} etcdctl --debug put k v`);
+  assert.equal(stdout, 'OK\n');
+  assert.match(stderr, /invalid value "30" for ETCDCTL_COMMAND_TIMEOUT: time: missing unit/);
+  assert.match(stderr, /^ETCDCTL_COMMAND_TIMEOUT=5s$.*^ETCDCTL_INSECURE_DISCOVERY=false$/ms);
+});
+
 test('a data directory is an operand or a flag', async (t) => {
   const server = await startServer(t);
   await clientOf(t, server).kv.put('a/b', 'v');

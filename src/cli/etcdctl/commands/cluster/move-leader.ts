@@ -2,6 +2,7 @@
 
 import { badArguments, onlyOperand } from '../../../command/failure.js';
 import { parseInteger } from '../../../command/go-text.js';
+import { givenEndpoints } from '../../endpoints.js';
 import type { Invocation } from '../../invocation.js';
 
 export async function moveLeader(call: Invocation): Promise<void> {
@@ -10,7 +11,7 @@ export async function moveLeader(call: Invocation): Promise<void> {
   if (typeof target === 'string') throw badArguments(target);
   await call.prepare('moveLeader');
   const { limit } = call;
-  const endpoints = call.flags.list('endpoints').map((endpoint) => endpoint.trim());
+  const endpoints = givenEndpoints(call);
   for (const endpoint of endpoints) {
     const { maintenance } = (await call.connect('moveLeader', [endpoint])).rpc;
     const { leader, header } = await maintenance.status({}, limit);
