@@ -76,7 +76,7 @@ function margin(members: readonly MemberFacts[], hasLeader: boolean): Observatio
   return {
     severity: voters.length === 1 ? 'info' : 'warning',
     message,
-    fix: `For fault tolerance, run three voters. FLAGS give each new one its own name, URLs and data directory; --join may need --join-user and TLS flags:`,
+    fix: `For fault tolerance, run three voters, with URLs that the other hosts can reach. FLAGS give each new one its own name, URLs and data directory; --join may need --join-user and TLS flags:`,
     commands: Array(3 - voters.length).fill(
       `etcd FLAGS --join ${urlsOf(servingVoters(voters))}  # on a new host`,
     ),
