@@ -10,13 +10,7 @@ import type { CommandContext } from './command-context.js';
 export async function findEndpoints(call: CommandContext): Promise<readonly string[]> {
   const { flags } = call;
   const found = flags.text('discovery-srv') === '' ? [] : await discover(call);
-  return found.length > 0 ? found : givenEndpoints(call);
-}
-
-/** A script that builds the list often leaves a comma at its end. */
-export function givenEndpoints({ flags }: CommandContext): string[] {
-  const endpoints = flags.list('endpoints').map((endpoint) => endpoint.trim());
-  return endpoints.filter((endpoint) => endpoint !== '');
+  return found.length > 0 ? found : flags.list('endpoints').map((endpoint) => endpoint.trim());
 }
 
 /** With --certs-dir, omits the plaintext URLs of a member, unless that would omit the member. */

@@ -107,7 +107,9 @@ export class Invocation implements CommandContext {
 
   private async open(endpoints: readonly string[] | undefined, side: FlagSide): Promise<Client> {
     const { createClient } = await import('./connect.js');
-    const client = await createClient(this, endpoints ?? (await this.endpoints()), side);
+    // Scripts leave a comma at the end. A command for each endpoint still fails, as in Go.
+    const listed = endpoints ?? (await this.endpoints()).filter((endpoint) => endpoint !== '');
+    const client = await createClient(this, listed, side);
     this.clients.push(client);
     // `doctor` and `top` have the causes in their reports.
     if (!['doctor', 'top'].includes(this.command.name)) this.hints.add(client, side);

@@ -124,12 +124,14 @@ test('a certificate from a pipe serves every connection of a command', async (t)
   await sh.ok(`etcdctl ${tls} doctor`);
 });
 
-test('an empty item in the endpoints is skipped, unless it is the only one', async (t) => {
+test('an empty item in the endpoints is skipped, except by commands for each endpoint', async (t) => {
   const { clientUrl } = await startServer(t);
   const sh = shellOf(t);
   await sh.ok(`etcdctl --endpoints=${clientUrl}, put k v`);
-  await sh.ok(`ETCDCTL_ENDPOINTS=', ${clientUrl}' etcdctl endpoint health`);
-  await sh.fails(`etcdctl --endpoints=,${clientUrl} move-leader 1`, /bad leader transferee/);
+  await sh.ok(`ETCDCTL_ENDPOINTS=', ${clientUrl}' etcdctl endpoint health --cluster`);
+  for (const command of ['endpoint health', 'endpoint status', 'endpoint hashkv', 'defrag'])
+    for (const endpoints of [`${clientUrl},`, ',,'])
+      await sh.fails(`etcdctl --endpoints=${endpoints} ${command} >out`, /invalid endpoint: \\?"/);
   await sh.fails('etcdctl --endpoints=, put k v', /no available endpoints/);
 });
 

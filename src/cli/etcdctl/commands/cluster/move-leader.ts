@@ -2,7 +2,6 @@
 
 import { badArguments, onlyOperand } from '../../../command/failure.js';
 import { parseInteger } from '../../../command/go-text.js';
-import { givenEndpoints } from '../../endpoints.js';
 import type { Invocation } from '../../invocation.js';
 
 export async function moveLeader(call: Invocation): Promise<void> {
@@ -11,7 +10,7 @@ export async function moveLeader(call: Invocation): Promise<void> {
   if (typeof target === 'string') throw badArguments(target);
   await call.prepare('moveLeader');
   const { limit } = call;
-  const endpoints = givenEndpoints(call);
+  const endpoints = call.flags.list('endpoints').map((endpoint) => endpoint.trim());
   for (const endpoint of endpoints) {
     const { maintenance } = (await call.connect('moveLeader', [endpoint])).rpc;
     const { leader, header } = await maintenance.status({}, limit);
