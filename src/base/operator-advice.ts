@@ -5,7 +5,7 @@ export const RECOVERY_PAGE = 'docs/operating/DISASTER_RECOVERY.md';
 export const QUORUM_LOSS_SECTION = `see "Recover from quorum loss" in ${RECOVERY_PAGE}`;
 export const HISTORIES_SECTION = `see "Members have different histories" in ${RECOVERY_PAGE}`;
 export const SECOND_CLUSTER_SECTION = `For other cases, see "The old members are back" in ${RECOVERY_PAGE}`;
-export const KEEP_MEMBER_SECTION = `To keep this member's data, see "The old members are back" in ${RECOVERY_PAGE}`;
+export const KEEP_MEMBER_SECTION = `For other cases, such as keeping this member's data, see "The old members are back" in ${RECOVERY_PAGE}`;
 
 /** How a member gives up its data and joins under a new ID. */
 export const JOIN_ADVICE = 'run "etcdctl member join" on this data directory';

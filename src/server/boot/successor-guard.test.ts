@@ -100,7 +100,7 @@ test('a restored member without predecessors asks an --initial-cluster that list
   };
   assert.match(
     among([1, 2], true).world.result(),
-    /has a quorum.*data directory\. To keep this member's data, see/,
+    /has a quorum.*data directory\. For other cases, such as keeping this member's data, see/,
   );
   assert.equal(among([1, 2], false).pending, undefined);
   for (const { world } of [among([2, 3], true), among([1], true)])
@@ -140,7 +140,10 @@ test('the refusal warns of a quorum that may have started empty', () => {
       at(6),
       /revision 7, and the other side revision 6\..*stop its members until they have joined this one\. .*until you delete/,
     ],
-    [at(7), /Check that cluster's data. To keep it, run .* To keep this member's data, see/],
+    [
+      at(7),
+      /Check that cluster's data. To keep it, run .* For other cases, such as keeping this member's data, see/,
+    ],
     [QUORUM, /does not report its revision.*Check that cluster's data. To keep it, run/],
   ])
     assert.match(start({ 2: { ...QUORUM, ...peer } }).world.result(), expected);
@@ -199,7 +202,7 @@ test('predecessors count before --initial-cluster', () => {
 
 test('the advice to join names the configured peer URL if the directory has another', () => {
   const { world } = start({ 2: QUORUM }, { advertisePeerUrls: [urlOf(4)], isInPlace: false });
-  assert.match(world.result(), /with --peer-urls http:..10.0.0.4:2380\. To keep/);
+  assert.match(world.result(), /with --peer-urls http:..10.0.0.4:2380\. For/);
   for (const peer of [announcing('1/1/8/4/'), { ...QUORUM, ...goPeer('2') }]) {
     const alone = start({ 2: peer }, { advertisePeerUrls: [urlOf(4)], isInPlace: false }).world;
     assert.match(alone.result(), /2380, once "etcdctl doctor" accepts/);
