@@ -107,6 +107,8 @@ async function recordTimeline(recording, name, timeline, moreFlags) {
   const logged = member.logBytes;
   member.run('del deleted');
   await nextBase(logged);
+  const verified = new RegExp(`verified base snapshot.*"revision":${early.revision + 1}\\b`);
+  await member.untilLogged(verified, 60_000, logged);
   await member.stop();
   await member.start(['--backup-snapshot-interval=6h']);
   member.run('incr visits 5', 'put app/last written');
