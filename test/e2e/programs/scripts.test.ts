@@ -13,6 +13,8 @@ import { Pki } from '../../harness/certs-command.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { freePort } from '../../harness/free-port.js';
 import { clientOf } from '../../harness/open-client.js';
+import { OUR_ETCD } from '../../harness/oracles.js';
+import { startProxy } from '../../harness/proxy-process.js';
 import { requireTool } from '../../harness/required-tools.js';
 import { shell, startShell } from '../../harness/shell.js';
 
@@ -133,6 +135,16 @@ test('an empty item in the endpoints is skipped, except by commands for each end
     for (const endpoints of [`${clientUrl},`, ',,'])
       await sh.fails(`etcdctl --endpoints=${endpoints} ${command} >out`, /invalid endpoint: \\?"/);
   await sh.fails('etcdctl --endpoints=, put k v', /no available endpoints/);
+});
+
+test('the gRPC proxy skips an empty item in the endpoints, and needs one endpoint', async (t) => {
+  const { clientUrl } = await startServer(t);
+  const endpoints = ['', clientUrl, ''];
+  const proxy = await startProxy(t, OUR_ETCD, { kind: 'grpc-proxy', endpoints });
+  const sh = shellOf(t);
+  await sh.ok(`etcdctl --endpoints=${proxy.url} put k v`);
+  assert.equal((await sh.ok(`etcdctl --endpoints=${clientUrl} get k`)).stdout, 'k\nv\n');
+  await sh.fails('etcd grpc-proxy start --endpoints=,', /no available endpoints/);
 });
 
 test('an invalid variable of Go etcd is a warning, and has the effect that it has there', async (t) => {
