@@ -137,6 +137,15 @@ test('an empty item in the endpoints is skipped, except by commands for each end
   await sh.fails('etcdctl --endpoints=, put k v', /no available endpoints/);
 });
 
+test('a command for each endpoint continues after an invalid one', async (t) => {
+  const { clientUrl } = await startServer(t);
+  const sh = shellOf(t, { ETCDCTL_ENDPOINTS: `,127.0.0.1:port,${clientUrl}` });
+  for (const command of ['endpoint health', 'endpoint status', 'endpoint hashkv', 'defrag']) {
+    await sh.fails(`etcdctl ${command} >out`, /invalid endpoint: "127.0.0.1:port"/);
+    assert.ok(readFileSync(sh.path('out'), 'utf8').includes(clientUrl), command);
+  }
+});
+
 test('the gRPC proxy skips an empty item in the endpoints, and needs one endpoint', async (t) => {
   const { clientUrl } = await startServer(t);
   const endpoints = ['', clientUrl, ''];

@@ -72,7 +72,8 @@ export async function health(call: Invocation): Promise<void> {
 
 /** A member is healthy if it reads through the leader and no alarm is raised. */
 async function healthOf(call: Invocation, endpoint: string): Promise<EndpointHealth & Outcome> {
-  const client = await call.connect('endpointHealth', [endpoint]);
+  const client = await call.connect('endpointHealth', [endpoint]).catch(wordsOf);
+  if (typeof client === 'string') return { endpoint, isHealthy: false, took: '', error: client };
   const { limit } = call;
   const startedMs = performance.now();
   let error = '';
@@ -135,14 +136,15 @@ async function askEach<M>(
   const answers: OfEndpoint<M>[] = [];
   let lastError: string | undefined;
   for (const endpoint of await endpointsOf(call, prints)) {
-    const client = await call.connect(prints, [endpoint]);
+    let client: Client | undefined;
     try {
+      client = await call.connect(prints, [endpoint]);
       answers.push({ endpoint, response: await ask(client) });
     } catch (error) {
       lastError = wordsOf(error);
       call.warn(`Failed to get the ${what} of endpoint ${endpoint} (${lastError})`);
     }
-    client.close();
+    client?.close();
   }
   return { answers, lastError };
 }
@@ -150,11 +152,14 @@ async function askEach<M>(
 export async function defrag(call: Invocation): Promise<void> {
   let hasFailed = false;
   for (const endpoint of await endpointsOf(call, undefined)) {
-    const client = await call.connect(undefined, [endpoint]);
-    const startedMs = performance.now();
-    const progress = new Progress(`defragmenting ${endpoint}`);
-    progress.tick();
+    let client: Client | undefined;
+    let startedMs = performance.now();
     try {
+      client = await call.connect(undefined, [endpoint]);
+      // The time of a password prompt does not count.
+      startedMs = performance.now();
+      const progress = new Progress(`defragmenting ${endpoint}`);
+      progress.tick();
       await client.rpc.maintenance.defragment({}, call.limit).finally(() => progress.end());
       const took = elapsedText(startedMs);
       call.say(`Finished defragmenting etcd member[${endpoint}]. took ${took}`);
@@ -163,7 +168,7 @@ export async function defrag(call: Invocation): Promise<void> {
       const words = `took ${elapsedText(startedMs)}. (${wordsOf(error)})`;
       call.warn(`Failed to defragment etcd member[${endpoint}]. ${words}`);
     }
-    client.close();
+    client?.close();
   }
   if (hasFailed) throw new Failure(ExitCode.error, '');
 }
