@@ -25,7 +25,7 @@ export const PROPOSALS_WAIT_MS = 1000;
 export const PROPOSALS_OPEN_MIN = 1000;
 export const PROPOSALS_OPEN_MAX = 100_000;
 /** As many pass in any case while the member is not busy for longer than PROPOSALS_WAIT_MS. */
-export const PROPOSALS_BURST_MAX = 5000;
+export const PROPOSALS_BURST_MAX = 20_000;
 /** A connection with so few unary calls open passes while there are half as many again. */
 export const CALLS_OPEN_FEW = 16;
 

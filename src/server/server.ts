@@ -269,7 +269,7 @@ export class Server {
     else answer(Errors.stopped);
   }
 
-  /** HOT: bench/load put. Whether a write of such a client would be refused if it came now. */
+  /** HOT: bench/load put. If true, the caller must reject the write of such a client. */
   isFullFor(callsOpen: number): boolean {
     return this.requests.proposals.isFull(RequestKind.put, callsOpen);
   }

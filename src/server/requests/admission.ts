@@ -8,8 +8,8 @@
 //
 // - Who floods the member is refused first: a client with next to nothing open passes while there
 //   are half as many again.
-// - What comes once is taken: a few thousand writes at a time are refused only when the member has
-//   had too much to do for a while.
+// - What comes once is taken: up to PROPOSALS_BURST_MAX writes are refused only when the member has
+//   had too much to do for a while. Batches that each finish without a rejection are separate bursts.
 // - What the member proposes itself (revocations, versions) is not counted against it here.
 
 import {
@@ -33,10 +33,19 @@ export class Admission {
   private busySinceUs = Number.NEGATIVE_INFINITY;
   private busyLastUs = Number.NEGATIVE_INFINITY;
   private isBurst = true;
+  /** Since the member was last calm. */
+  private hasRejected = false;
 
-  /** A write has its answer, whatever that is. */
-  answered(): void {
+  /** A write has its response, whatever that is, and `openCount` others are pending. */
+  answered(openCount: number): void {
     this.answeredCount++;
+    if (openCount >= PROPOSALS_OPEN_MIN || this.hasRejected) return;
+    this.busyLastUs = Number.NEGATIVE_INFINITY;
+    this.isBurst = true;
+  }
+
+  rejected(): void {
+    this.hasRejected = true;
   }
 
   /**
@@ -67,15 +76,20 @@ export class Admission {
       this.busyLastUs = nowUs;
     }
     const isCalm = nowUs - this.busyLastUs > CALM_MS * 1000;
+    if (isCalm) this.hasRejected = false;
     this.isBurst = isCalm || nowUs - this.busySinceUs < PROPOSALS_WAIT_MS * 1000;
   }
 
   /** HOT: bench/load put. `callsOpen` are those of the client's connection; 0: no client's. */
   isFull(openCount: number, callsOpen: number): boolean {
     if (openCount < PROPOSALS_OPEN_MIN || callsOpen === 0) return false;
+    if (this.fitsBurst(openCount, callsOpen)) return false;
     const openMax = this.openMax ?? PROPOSALS_OPEN_MAX;
-    const isFew = callsOpen <= CALLS_OPEN_FEW;
-    if (openCount < PROPOSALS_BURST_MAX && (isFew || this.isBurst)) return false;
-    return openCount >= (isFew ? openMax * FEW_SHARE : openMax);
+    return openCount >= (callsOpen <= CALLS_OPEN_FEW ? openMax * FEW_SHARE : openMax);
+  }
+
+  /** Whether the write passes however slow the member is. */
+  fitsBurst(openCount: number, callsOpen: number): boolean {
+    return openCount < PROPOSALS_BURST_MAX && (this.isBurst || callsOpen <= CALLS_OPEN_FEW);
   }
 }

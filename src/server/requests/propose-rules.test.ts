@@ -31,6 +31,7 @@ function start(overrides = {}) {
     repetition: { term: () => state.term, actions: { record: (...it) => recorded.push(it) } },
     timeoutError: () => Errors.timeout,
     applyBacklog: () => 0,
+    isApplyBlocked: () => false,
     ended: (...it) => ended.push(it),
     scheduleTurn: () => state.turns++,
     ...overrides,
@@ -64,6 +65,85 @@ for (const [kind, revokesFirst, backlogMax] of [
     assert.deepEqual([backlogMax, backlogMax + 1].map(isFull), [false, true]);
   });
 }
+
+/** A member that commits every write at once, and applies only when the test says so. */
+function startBusy(overrides = {}) {
+  const pending = [];
+  const member = start({ applyBacklog: () => pending.length, ...overrides });
+  const { state, proposals } = member;
+  let counter = member.put('first');
+  proposals.flush();
+  proposals.resolve(counter, DONE);
+  const apply = (count = pending.length) => {
+    for (const applied of pending.splice(0, count)) proposals.resolve(applied, DONE);
+  };
+  const wait = (ms) => {
+    for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += 100) {
+      apply(1);
+      state.nowUs += 100_000;
+      proposals.expire(state.nowUs);
+    }
+  };
+  /** Returns the number of admitted writes. */
+  const send = (count, callsOpen = 1000) => {
+    const before = pending.length;
+    for (let sent = 0; sent < count; sent++) {
+      member.put('a', { callsOpen });
+      proposals.flush();
+      if (proposals.pending > pending.length) pending.push(++counter);
+    }
+    return pending.length - before;
+  };
+  return { send, wait, apply };
+}
+
+test('a burst of 20,000 writes is admitted while hardly any is applied', () => {
+  const { send, wait } = startBusy();
+  assert.equal(send(10_000), 10_000);
+  wait(900);
+  assert.equal(send(11_000), 10_009, 'nine were applied');
+});
+
+test('after a second, only a client with few open calls passes the backlog of a burst', () => {
+  const { send, wait } = startBusy();
+  send(10_000);
+  wait(1100);
+  assert.deepEqual([send(1, 17), send(1, 16), send(1, 0)], [0, 1, 1]);
+});
+
+test('batches in succession are admitted, except for three seconds after a rejection', () => {
+  const { send, wait, apply } = startBusy();
+  const importBatches = () => {
+    for (let batch = 0; batch < 2; batch++) {
+      apply();
+      assert.equal(send(6000), 6000);
+      wait(200);
+      assert.equal(send(1), 1);
+      wait(1000);
+    }
+  };
+  importBatches();
+  assert.equal(send(1), 0);
+  apply();
+  assert.ok(send(6000) < 3000, 'the measured rate limits it');
+  apply();
+  wait(3100);
+  importBatches();
+});
+
+test('a burst does not raise the backlog limit while the disk blocks the apply loop', () => {
+  assert.equal(startBusy({ isApplyBlocked: () => true }).send(6000), 5001);
+});
+
+test("a burst does not raise the backlog limit for other members' writes", () => {
+  let backlog = 0;
+  const { send } = startBusy({ applyBacklog: () => backlog });
+  send(300);
+  backlog = 5301;
+  assert.equal(send(1), 0);
+  backlog = 5300;
+  assert.equal(send(1), 1);
+});
 
 test('an entry may have exactly the maximum size', () => {
   const { put, flush, proposed } = start();

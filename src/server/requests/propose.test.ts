@@ -44,6 +44,7 @@ class Fixture {
       },
       timeoutError: () => Errors.timeout,
       applyBacklog: () => this.backlog,
+      isApplyBlocked: () => true,
       ended: (_kind, isAnswered) => void (isAnswered || this.lostCount++),
       scheduleTurn: () => undefined,
     });
@@ -127,15 +128,17 @@ test('what an earlier leader has taken is soon given up, the rest is not', () =>
 
 test('clients wait for no more writes than the member has lately answered in a second', () => {
   const f = new Fixture(2 ** 30);
-  const [perTick, flood] = [600, 1000];
+  const [perTick, flood] = [2400, 1000];
   let next = 0;
   const answerSome = (): void => {
-    for (let i = 0; i < perTick; i++) f.proposals.resolve(f.counterOf(0, next++), DONE);
+    for (let i = 0; i < perTick; i++) f.proposals.resolve(f.counterOf(next++, 0), DONE);
     f.proposals.expire((f.nowUs += 100_000));
   };
   const open = (): number => f.proposals.pending;
-  for (let i = 0; i < 10 * perTick + 2 * perTick; i++) f.put('flood', 1, undefined, flood);
-  f.proposals.flush();
+  for (let i = 0; i < 10 * perTick + 2 * perTick; i++) {
+    f.put('flood', 1, undefined, flood);
+    f.proposals.flush();
+  }
   answerSome();
   answerSome();
   assert.equal(open(), 10 * perTick);

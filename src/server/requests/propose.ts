@@ -103,6 +103,8 @@ export interface ProposalsPorts {
   readonly timeoutError: (sinceUs: number) => EtcdError;
   /** Committed entries that are not applied yet. */
   readonly applyBacklog: () => number;
+  /** Whether the apply loop waits for a database commit. */
+  readonly isApplyBlocked: () => boolean;
   /** It was answered, or nobody knows what became of it. */
   readonly ended: (kind: number, isAnswered: boolean, sinceUs: number) => void;
   /** Something waits to be flushed at the end of this turn. */
@@ -185,12 +187,24 @@ export class Proposals {
     ports.scheduleTurn();
   }
 
-  /** HOT: bench/load put. Whether a proposal would be refused now. */
+  /** HOT: bench/load put. If true, the caller must reject the proposal. */
   isFull(kind: number, callsOpen: number): boolean {
+    const { waiters, admission } = this;
+    const isFull = this.isBehind(kind, callsOpen) || admission.isFull(waiters.size, callsOpen);
+    if (isFull) admission.rejected();
+    return isFull;
+  }
+
+  /**
+   * The thread reads a burst faster than it applies it, so those writes count as backlog only while
+   * the disk holds them up.
+   */
+  private isBehind(kind: number, callsOpen: number): boolean {
     const { waiters, admission, ports } = this;
-    return (
-      ports.applyBacklog() > this.backlogMax(kind) || admission.isFull(waiters.size, callsOpen)
-    );
+    const excess = ports.applyBacklog() - this.backlogMax(kind);
+    if (excess <= 0) return false;
+    if (excess > waiters.size || ports.isApplyBlocked()) return true;
+    return !admission.fitsBurst(waiters.size, callsOpen);
   }
 
   /** Expired leases must go also while the member is behind, or their keys pile up. */
@@ -343,7 +357,7 @@ export class Proposals {
     // An earlier callback of the same pass may have finished it.
     if (this.waiters.get(waiter.id) === undefined) return;
     this.waiters.delete(waiter);
-    this.admission.answered();
+    this.admission.answered(this.waiters.size);
     waiter.answer(outcome);
   }
 }

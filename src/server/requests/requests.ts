@@ -13,6 +13,7 @@ import type { MemberMetrics } from '../metrics/metrics.js';
 import { Proposals } from './propose.js';
 import { LinearizableReads } from './read.js';
 import { RequestIds } from '../state/request-ids.js';
+import type { State } from '../state/state.js';
 import { RequestTimes } from '../metrics/request-times.js';
 
 export interface RequestsPorts {
@@ -30,6 +31,7 @@ export interface RequestsPorts {
   readonly takesProposals: () => boolean;
   readonly timeoutError: (sinceUs: number) => EtcdError;
   readonly appliedIndex: () => Index;
+  readonly state: () => State;
   readonly scheduleTurn: () => void;
 }
 
@@ -60,6 +62,7 @@ export class Requests {
       repetition: options.fastFailover ? { term: ports.term, actions: ports.actions } : undefined,
       timeoutError: ports.timeoutError,
       applyBacklog: () => ports.committedIndex() - appliedIndex(),
+      isApplyBlocked: () => ports.state().backend.isOverfull(),
       ended: (kind, isAnswered, sinceUs) => {
         if (!isAnswered) metrics.proposalsFailed.value += 1;
         times.ended(kind, isAnswered, sinceUs);
