@@ -102,14 +102,13 @@ export class Invocation implements CommandContext {
   async endpoints(): Promise<readonly string[]> {
     const { findEndpoints } = await import('./endpoints.js');
     this.foundEndpoints ??= findEndpoints(this);
-    return this.foundEndpoints;
+    // Scripts leave a comma at the end.
+    return (await this.foundEndpoints).filter((endpoint) => endpoint !== '');
   }
 
   private async open(endpoints: readonly string[] | undefined, side: FlagSide): Promise<Client> {
     const { createClient } = await import('./connect.js');
-    // Scripts leave a comma at the end. A command for each endpoint still fails, as in Go.
-    const listed = endpoints ?? (await this.endpoints()).filter((endpoint) => endpoint !== '');
-    const client = await createClient(this, listed, side);
+    const client = await createClient(this, endpoints ?? (await this.endpoints()), side);
     this.clients.push(client);
     // `doctor` and `top` have the causes in their reports.
     if (!['doctor', 'top'].includes(this.command.name)) this.hints.add(client, side);

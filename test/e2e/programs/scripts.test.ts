@@ -131,6 +131,7 @@ test('an empty item in the endpoints is skipped, except by commands for each end
   const sh = shellOf(t);
   await sh.ok(`etcdctl --endpoints=${clientUrl}, put k v`);
   await sh.ok(`ETCDCTL_ENDPOINTS=', ${clientUrl}' etcdctl endpoint health --cluster`);
+  await sh.ok(`etcdctl --endpoints=${clientUrl}, doctor`);
   for (const command of ['endpoint health', 'endpoint status', 'endpoint hashkv', 'defrag'])
     for (const endpoints of [`${clientUrl},`, ',,'])
       await sh.fails(`etcdctl --endpoints=${endpoints} ${command} >out`, /invalid endpoint: \\?"/);

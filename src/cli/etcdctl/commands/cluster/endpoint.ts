@@ -7,7 +7,7 @@ import { Errors } from '../../../../base/errors.js';
 import { type Client, EtcdError } from '../../../../client/client.js';
 import { differentClustersText } from '../../../../client/transport/cluster-check.js';
 import { AlarmAction, type AlarmResponse, AlarmType } from '../../../../wire/gen/etcdserverpb.js';
-import { usableUrls } from '../../endpoints.js';
+import { findEndpoints, usableUrls } from '../../endpoints.js';
 import { explain } from '../../explain.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
 import { Progress } from '../../../command/progress.js';
@@ -21,7 +21,8 @@ async function endpointsOf(
   prints: ResultKind | undefined,
 ): Promise<readonly string[]> {
   await call.prepare(prints);
-  if (!call.flags.boolean('cluster')) return call.endpoints();
+  // An empty item fails, as in Go: it may be the unset variable of a member.
+  if (!call.flags.boolean('cluster')) return findEndpoints(call);
   const client = await call.connect(prints);
   try {
     const { members } = await client.rpc.cluster.memberList({ linearizable: true }, call.limit);
