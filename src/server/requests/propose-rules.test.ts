@@ -111,6 +111,17 @@ test('after a second, only a client with few open calls passes the backlog of a 
   assert.deepEqual([send(1, 17), send(1, 16), send(1, 0)], [0, 1, 1]);
 });
 
+test('a lasting overload is rejected at a backlog of 5,000, however fast the member is', () => {
+  const { send, wait, apply } = startBusy();
+  send(2000);
+  for (let tick = 0; tick < 11; tick++) {
+    send(1000);
+    apply(999);
+    wait(100);
+  }
+  assert.equal(send(4000), 3001);
+});
+
 test('batches in succession are admitted, except for three seconds after a rejection', () => {
   const { send, wait, apply } = startBusy();
   const importBatches = () => {
