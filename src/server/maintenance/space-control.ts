@@ -42,6 +42,9 @@ export class SpaceControl {
   private readonly ages: RevisionAges;
   /** Undefined from a defragmentation until the next estimate. */
   private denseOverhead: number | undefined = 1;
+  /** Of the last defragmentation, at its start; undefined if a compaction was running. */
+  private compactedBeforeDefrag: Revision | undefined;
+  private isDenseOverstated = false;
   private hasWrite = false;
   private mayCompact = false;
   /** Since the last plan. */
@@ -130,8 +133,7 @@ export class SpaceControl {
       this.ports.autoCompaction?.compactNow();
     }
     if (plan.compact !== undefined && nowMs >= this.compactFromMs) this.compact(plan.compact);
-    if (plan.defragments)
-      this.ports.defragmentations.runAutomatically(nowMs, () => this.onDefragmented());
+    if (plan.defragments) this.defragment(nowMs);
     this.alarm.disarm(plan.disarm);
   }
 
@@ -157,8 +159,10 @@ export class SpaceControl {
     const { isComplete } = store.historySizes(QUOTA_SHARES.step * this.quotaBytes);
     if (store.isCompacting || !(isComplete || isSmall)) return;
     this.estimate = plans.estimateLive(usedBytes, sizes.reclaim);
+    if (this.denseOverhead !== undefined) return;
     // With little data, the fixed pages would dominate the overhead.
-    this.denseOverhead ??= isSmall ? 1 : this.estimate.overhead;
+    this.denseOverhead = isSmall ? 1 : this.estimate.overhead;
+    this.isDenseOverstated = store.compactRevision !== this.compactedBeforeDefrag;
   }
 
   private sizes(): plans.SpaceSizes {
@@ -177,6 +181,7 @@ export class SpaceControl {
         history: history.stepsAfter(store.compactRevision),
         estimate: this.estimate,
         denseOverhead: this.denseOverhead ?? 1,
+        isDenseOverstated: this.isDenseOverstated,
         hasDiskSpace,
         spareDiskBytes: hasDiskSpace ? Infinity : defragmentations.spareDiskBytes(),
       },
@@ -221,6 +226,12 @@ export class SpaceControl {
         log.warn('--auto-reclaim failed to compact', { ...fields, error: refusal.message });
       }
     });
+  }
+
+  private defragment(nowMs: number): void {
+    const { store } = this.member.state;
+    this.compactedBeforeDefrag = store.isCompacting ? undefined : store.compactRevision;
+    this.ports.defragmentations.runAutomatically(nowMs, () => this.onDefragmented());
   }
 
   private onDefragmented(): boolean {

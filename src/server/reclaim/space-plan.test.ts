@@ -14,6 +14,7 @@ function factsOf({ live = 100, history = 0, waste = 0, free = 0, pendingBytes = 
     liveRecordBytes: live,
     history: steps.map((sizeBytes, i) => ({ revision: i + 1, sizeBytes })),
     denseOverhead: given.dense ?? 1,
+    isDenseOverstated: given.overstated ?? false,
     hasDiskSpace: !given.noDisk,
     spareDiskBytes: given.noDisk ? (given.spare ?? -1) : Infinity,
   };
@@ -99,6 +100,9 @@ const DECISIONS = {
     [{ live: 500, waste: 499, defragmentation: 'resting' }, false],
     [{ live: 500, waste: 500, defragmentation: 'resting' }, true],
     [{ live: 500, waste: 500, dense: 2 }, false],
+    [{ live: 500, waste: 449, dense: 2, overstated: true }, false],
+    [{ live: 500, waste: 450, dense: 2, overstated: true }, true],
+    [{ live: 980, waste: 40, dense: 2, overstated: true }, false],
     [{ live: 980, waste: 40 }, false],
     [{ off: true, ratio: 0.5, free: 199 }, false],
     [{ off: true, ratio: 0.5, live: 201, free: 200 }, false],

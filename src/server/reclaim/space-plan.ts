@@ -72,6 +72,8 @@ export interface ReclaimFacts {
   readonly estimate: LiveEstimate | undefined;
   /** The overhead after the last defragmentation. */
   readonly denseOverhead: number;
+  /** A compaction ran beside that defragmentation, so another one may reach a lower overhead. */
+  readonly isDenseOverstated: boolean;
   /** Whether the disk could take a defragmentation. */
   readonly hasDiskSpace: boolean;
   /** How much the file may grow without filling the disk. */
@@ -276,7 +278,10 @@ function reclaimNeed(sizes: SpaceSizes): 'none' | 'useful' | 'urgent' {
 function isSparse({ quotaBytes, reclaim }: SpaceSizes): boolean {
   if (reclaim?.estimate === undefined) return false;
   const { liveBytes, overhead } = reclaim.estimate;
-  const gainBytes = liveBytes * (1 - reclaim.denseOverhead / overhead);
+  // An alarm needs proof that a defragmentation would not help.
+  const isUnproven = reclaim.isDenseOverstated && liveBytes >= QUOTA_SHARES.full * quotaBytes;
+  const denseOverhead = isUnproven ? 1 : reclaim.denseOverhead;
+  const gainBytes = liveBytes * (1 - denseOverhead / overhead);
   return gainBytes > Math.max(QUOTA_SHARES.sparse * quotaBytes, quotaBytes - liveBytes);
 }
 

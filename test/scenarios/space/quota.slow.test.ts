@@ -135,6 +135,32 @@ test('live data is reported early, raises one alarm, and a delete ends that', ()
   assert.equal(logged(member, 'raising alarm'), 1);
 });
 
+for (const [title, valueBytes, isFull] of [
+  ['its half-empty pages raise no alarm', 700, false],
+  ['values that each take a page still raise the alarm', 2100, true],
+]) {
+  test(`a defragmentation beside a compaction is repeated once, and ${title}`, () => {
+    const first = startedMember();
+    rewrite(first, 60, 1, 0);
+    first.put('k0', '');
+    for (let i = 0; i < (isFull ? 300 : 700); i++) {
+      first.put(`live${i}`, 'x'.repeat(valueBytes));
+      first.put('rewritten', 'x'.repeat(700));
+    }
+    const member = restarted(first, ON);
+    const defragmentations = () => logged(member, 'starting automatic defragmentation');
+    const before = defragmentations();
+    member.compact(62);
+    member.runUntil(() => defragmentations() > before);
+    member.compact(stateOf(member).store.currentRevision);
+    member.time.advance(500);
+    assert.equal(member.put('new', 'value') === Errors.noSpace, isFull);
+    assert.equal(defragmentations() - before, 2);
+    member.time.advance(60_000);
+    assert.deepEqual([hasAlarm(member), defragmentations() - before], [isFull, 2]);
+  });
+}
+
 test('a quota below the live data discards no history', () => {
   const first = startedMember(ON);
   rewrite(first, 30, 10);
