@@ -54,7 +54,9 @@ class Answers implements OpenTally {
 export function overload(seconds: number): Scene {
   return async (kind, folder) => {
     const binary = kind.command.at(-1) ?? assert.fail('no program');
-    const options = { binaries: [binary, binary, binary], flags: ['--log-level=warn'] };
+    // A fast machine fills the default quota within the run.
+    const flags = ['--log-level=warn', '--quota-backend-bytes=8000000000'];
+    const options = { binaries: [binary, binary, binary], flags };
     const cluster = await foundersIn(folder, options);
     try {
       await cluster.start();
