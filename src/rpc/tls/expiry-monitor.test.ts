@@ -64,6 +64,18 @@ test('each kind of certificate is exported, and an unused CA is not', () => {
   assert.match(days('due'), /ca -22$/);
 });
 
+test('a side without a certificate exports its CA, and logs no failed reload', () => {
+  for (const [trustedCaPath, expected] of [
+    ['/ca.pem', 'trusted-ca ca 900'],
+    ['', ''],
+  ]) {
+    const { world, credentials, days } = setUp({ certPath: '', keyPath: '', trustedCaPath });
+    assert.equal(credentials.complaint(), undefined);
+    assert.equal(days('expiry'), expected);
+    assert.deepEqual(world.lines, []);
+  }
+});
+
 test('the CA of clients counts while they are connected, and for a day after a handshake', () => {
   const { world, until, write, credentials, days } = setUp();
   const ca = until(5, other);

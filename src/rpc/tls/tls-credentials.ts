@@ -203,7 +203,9 @@ export class TlsCredentials {
       return links.map((link) => ({ ...link, ...(link.kind === 'ca' ? ca : file) }));
     };
     const flag = this.selfSigned?.isRenewable() ? 'auto-tls' : 'cert-file';
-    const serving = used(this.server([]), { flag, path: certPath });
+    // A side without a certificate only connects to others, but its CA expires too.
+    const tls = certPath === '' && !this.clientPaths() ? this.client([], []) : this.server([]);
+    const serving = used(tls, { flag, path: certPath });
     const calling = this.clientPaths()
       ? used(this.client([], []), { flag: 'client-cert-file', path: clientCertPath })
       : [];
