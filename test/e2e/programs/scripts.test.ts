@@ -136,6 +136,7 @@ test('an empty item in the endpoints is skipped, except by commands for each end
     for (const endpoints of [`${clientUrl},`, ',,'])
       await sh.fails(`etcdctl --endpoints=${endpoints} ${command} >out`, /invalid endpoint: \\?"/);
   await sh.fails('etcdctl --endpoints=, put k v', /no available endpoints/);
+  await sh.fails('etcdctl --endpoints= endpoint health', /no available endpoints/);
 });
 
 test('a command for each endpoint continues after an invalid one', async (t) => {

@@ -55,6 +55,8 @@ interface Outcome {
 
 export async function health(call: Invocation): Promise<void> {
   const endpoints = await endpointsOf(call, 'endpointHealth');
+  if (endpoints.length === 0)
+    throw new Failure(ExitCode.badConnection, 'etcdclient: no available endpoints');
   const results: EndpointHealth[] = [];
   const clusterIds = new Map<string, bigint>();
   const asked = endpoints.map(async (endpoint) => {
