@@ -1,6 +1,7 @@
 // A Prometheus that watches the members with etcd's standard alerts, on a compressed time scale.
 //
 // Windows and `for` durations shrink alike, so a single slow sample fires nothing, as in production.
+// The peer round trip is the exception: it is a moving average whose decay does not shrink.
 // Names, thresholds and durations are those of etcd's contrib/mixin. Of two severities, the warning is used.
 
 import { writeFileSync } from 'node:fs';
