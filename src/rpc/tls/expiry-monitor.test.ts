@@ -76,6 +76,17 @@ test('a side without a certificate exports its CA, and logs no failed reload', (
   }
 });
 
+test('a side with only a client certificate exports it under its own flag', () => {
+  const { world, days } = setUp({
+    certPath: '',
+    keyPath: '',
+    clientCertPath: '/server.pem',
+    clientKeyPath: '/server.key',
+  });
+  assert.deepEqual(days('expiry').match(/\S+ leaf \d+/g), ['client-cert leaf 100']);
+  assert.deepEqual(world.lines, []);
+});
+
 test('the CA of clients counts while they are connected, and for a day after a handshake', () => {
   const { world, until, write, credentials, days } = setUp();
   const ca = until(5, other);

@@ -161,6 +161,19 @@ for (const [title, valueBytes, isFull] of [
   });
 }
 
+test('half-empty pages are defragmented before the file reaches the quota', () => {
+  const member = startedMember(ON);
+  for (let i = 0; logged(member, 'starting automatic defragmentation') === 0; i++) {
+    assert.ok(sizeOf(member) < 0.9e6, `${sizeOf(member)} bytes after ${i} keys`);
+    member.put(`live${i}`, 'x'.repeat(700));
+    member.put('rewritten', 'x'.repeat(700));
+    if (i % 20 === 0) member.compact(stateOf(member).store.currentRevision);
+    member.time.advance(200);
+  }
+  member.time.advance(1000);
+  assert.ok(sizeOf(member) < 0.6e6, `${sizeOf(member)} bytes`);
+});
+
 test('a quota below the live data discards no history', () => {
   const first = startedMember(ON);
   rewrite(first, 30, 10);
