@@ -206,11 +206,12 @@ const CASES = {
       await page.click('.login button', 'Log in');
     };
     await page.click('.login button', 'Token');
-    await logIn('“token”');
-    await page.read('.login .complaint', 'not a valid token');
     await logIn(await provider.tokenFor('ada', { audience: 'other' }));
     await page.read('.login .complaint', 'rejected the token');
     assert.equal(await page.evaluate('sessionStorage.length'), 0);
+    // A message stays until the next attempt ends, so consecutive ones must differ.
+    await logIn('“token”');
+    await page.read('.login .complaint', 'not a valid token');
     await logIn(await provider.tokenFor('newcomer'));
     await page.read('.login .complaint', 'its user may not exist');
     assert.equal(await page.evaluate('sessionStorage.length'), 0);
