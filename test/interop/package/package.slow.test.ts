@@ -81,18 +81,16 @@ startEtcd().then(async (etcd) => {
 });
 `;
 
-/** Preloaded. At exit, prints the largest size in MiB that the two semi-spaces grow to. */
+const OLD_SPACE_MIB = 256;
+
+/**
+ * Preloaded. At exit, prints the semi-space limit in MiB: V8's heap limit is the old space plus three
+ * semi-spaces. The size in use would not do, because V8 exceeds the limit during incremental marking.
+ */
 const HEAP_PROBE = `
 process.on('exit', () => {
-  const kept = [];
-  let largest = 0;
-  for (let i = 0; i < 4e6; i += 1) {
-    kept[i % 4e5] = { list: [i] };
-    if (i % 1e5 > 0) continue;
-    const spaces = require('node:v8').getHeapSpaceStatistics();
-    largest = Math.max(largest, spaces.find((space) => space.space_name === 'new_space').space_size);
-  }
-  console.log('new space', largest >> 20);
+  const heapMiB = require('node:v8').getHeapStatistics().heap_size_limit / 2 ** 20;
+  console.log('semi-space', (heapMiB - ${OLD_SPACE_MIB}) / 3);
 });
 `;
 
@@ -150,10 +148,11 @@ test('the package works in an empty project', async (t) => {
     assert.equal(runScript('entries.cjs', ENTRY_POINTS), 'etcd-ts function\n');
   });
   await t.test('libraries, bundled by esbuild', (t) => assertBundlesWork(t, project));
-  await t.test('a semi-space grows to at most 16 MiB', () => {
+  await t.test('the semi-space limit is at most 16 MiB', () => {
     writeFileSync(join(project, 'probe.cjs'), HEAP_PROBE);
-    const output = run('env', ['NODE_OPTIONS=--require ./probe.cjs', etcd, '--version'], project);
-    assert.ok(Number(/new space (\d+)/.exec(output)?.[1]) <= 32, output);
+    const options = `NODE_OPTIONS=--max-old-space-size=${OLD_SPACE_MIB} --require ./probe.cjs`;
+    const output = run('env', [options, etcd, '--version'], project);
+    assert.ok(Number(/^semi-space (\d+)$/m.exec(output)?.[1]) <= 16, output);
   });
   await t.test('tracing needs no peer dependency, and finds an SDK in another folder', (t) => {
     assert.equal(existsSync(join(modules, '@opentelemetry', 'api')), false);
