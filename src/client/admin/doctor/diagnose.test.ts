@@ -37,6 +37,7 @@ const fsync = (count, fast, sum = 0) =>
     'bucket{le="0.064"}': fast,
     'bucket{le="+Inf"}': count,
   });
+const commits = (count, sum) => metrics('disk_backend_commit_duration_seconds', { count, sum });
 
 function problemsOf(changes, certificates = []) {
   const members = ['a', 'b', 'c', 'd'].map((id, i) => ({
@@ -97,6 +98,18 @@ const CASES = {
   'newly slow syncs': [
     [{ ...fsync(1003, 1000, 2), earlierMetrics: fsync(1000, 1000, 1).metrics }],
     'warning disk',
+  ],
+  'one slow sync': [
+    [{ ...fsync(1001, 1000, 2), earlierMetrics: fsync(1000, 1000, 1).metrics }],
+    '',
+  ],
+  'the only commit of the last second is slow': [
+    [{ ...commits(1001, 1.28), earlierMetrics: commits(1000, 1).metrics }],
+    'warning disk',
+  ],
+  'the only commit of the last second is fast enough': [
+    [{ ...commits(1001, 1.25), earlierMetrics: commits(1000, 1).metrics }],
+    '',
   ],
   'a current backup': [[metrics('backup', { active: 1, lag_seconds: 1 })], ''],
   'an old backup': [[metrics('backup', { active: 1, lag_seconds: 60 })], 'critical backup'],

@@ -15,13 +15,21 @@ import { labelOf, NO_METRICS, notChecked, orPassed, secondsText } from './wordin
 
 const HISTORY_REVISIONS = 10_000;
 const COMPACTION_AGE_SECONDS = 2 * 86_400;
-/** The limits are bucket bounds. Fewer samples than DISK_SAMPLES have no meaningful p99. */
+/**
+ * The limits are bucket bounds. A mean needs `samples` recent operations. Steady small writes are
+ * committed once a second, so doctor's window of a second rarely holds two commits.
+ */
 const DISK_TIMES = [
-  { what: 'WAL fsync', metric: 'etcd_disk_wal_fsync_duration_seconds', limit: 0.064 },
-  { what: 'backend commit', metric: 'etcd_disk_backend_commit_duration_seconds', limit: 0.256 },
+  { what: 'WAL fsync', metric: 'etcd_disk_wal_fsync_duration_seconds', limit: 0.064, samples: 2 },
+  {
+    what: 'backend commit',
+    metric: 'etcd_disk_backend_commit_duration_seconds',
+    limit: 0.256,
+    samples: 1,
+  },
 ];
+/** Fewer have no meaningful p99. */
 const DISK_SAMPLES = 100;
-const RECENT_DISK_SAMPLES = 2;
 
 export function alarms(facts: ClusterFacts): Observation[] {
   return orPassed([...corruptAlarm(facts), ...noSpaceAlarm(facts)], 'No alarm is active.');
@@ -67,7 +75,7 @@ function slowDiskTimes({
 }: MemberFacts): Record<'now' | 'past', string[]> {
   const times: Record<'now' | 'past', string[]> = { now: [], past: [] };
   if (metrics === undefined) return times;
-  for (const { what, metric, limit } of DISK_TIMES) {
+  for (const { what, metric, limit, samples } of DISK_TIMES) {
     const growth = (name: string): number =>
       (metrics.value(name) ?? 0) - (earlierMetrics?.value(name) ?? 0);
     const recentCount = growth(`${metric}_count`);
@@ -75,7 +83,7 @@ function slowDiskTimes({
     const p99 = metrics.quantileAbove(metric, 0.99);
     const wasSlow = p99 >= limit && (metrics.value(`${metric}_count`) ?? 0) >= DISK_SAMPLES;
     const recentP99 = metrics.quantileAbove(metric, 0.99, earlierMetrics);
-    if (recentCount >= RECENT_DISK_SAMPLES && mean > limit)
+    if (recentCount >= samples && mean > limit)
       times.now.push(`a ${what} now takes ${secondsText(mean)}`);
     else if (recentP99 >= limit && recentCount >= (wasSlow ? 1 : DISK_SAMPLES))
       times.now.push(`the ${what} p99 now exceeds ${secondsText(recentP99)}`);
