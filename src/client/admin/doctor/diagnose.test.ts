@@ -107,8 +107,8 @@ const CASES = {
     [{ ...commits(1001, 1.28), earlierMetrics: commits(1000, 1).metrics }],
     'warning disk',
   ],
-  'the only commit of the last second is fast enough': [
-    [{ ...commits(1001, 1.25), earlierMetrics: commits(1000, 1).metrics }],
+  'the only commit of the last second is at the limit': [
+    [{ ...commits(1, 0.256), earlierMetrics: commits(0, 0).metrics }],
     '',
   ],
   'a current backup': [[metrics('backup', { active: 1, lag_seconds: 1 })], ''],
