@@ -17,6 +17,7 @@ import {
   rejoin,
   VERDICT,
 } from './recoveries.js';
+import { joinRecoveredClone } from './recovered-clone.js';
 import { assertServe, BUMP, restore, stoppedCluster } from './restores.js';
 import { initialCluster, play, story } from './stage.js';
 
@@ -380,20 +381,9 @@ story('--restore-check=false starts beside a quorum, and stops nobody', async (s
   assert.equal(a.machine.read(VERDICT), undefined);
 });
 
-story('a clone stops nobody when a host of the original joins it', async (stage) => {
-  const [a, b, c] = await stoppedCluster(stage, stage.hosts('abc'));
-  const [clone] = stage.hosts('d');
-  a.machine.copy('old.db', 'old.db', clone.machine);
-  // The step of UPGRADING.md for a clone of 0.8.0.
-  const release = stage.site.capabilities.has('previous') ? 'previous' : 'current';
-  await clone.run(recoverLine(clone, 'old.db'), { release });
-  await stage.start([a, b, clone]);
-  await clone.stop();
-  await recoverInPlace(clone);
-  await rejoin(c, clone);
-  await a.logged(/cluster ID mismatch/);
-  await assertServe(stage, [a, b], 'last');
-});
+story('a clone stops nobody when a host of the original joins it', (stage) =>
+  joinRecoveredClone(stage, 'current'),
+);
 
 story(
   'the newest recovery continues if it differs in no key, or only by a deletion',

@@ -13,7 +13,7 @@ import { Client } from '../../../src/client/client.js';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
-import { CHART, CHART_0_8_0 } from '../deployment/helm/helm.js';
+import { CHART, CHART_1_0_0 } from '../deployment/helm/helm.js';
 import { commandsOf } from '../deployment/helm/page-commands.js';
 
 type Shell = (commands: string) => Promise<string>;
@@ -24,10 +24,10 @@ const ROLLOUT = 'kubectl rollout status statefulset/db';
 const RECOVER = commandsOf('HELM.md', 'Recover from quorum loss');
 const CHECKS = {
   'the chart runs as a dependency': checkDependency,
-  'a release of 0.8.0 upgrades with no failed write': checkUpgrade,
+  'a release of 1.0.0 upgrades with no failed write': checkUpgrade,
   'a deleted volume heals with no further command': checkAutoReplace,
   'the cluster recovers from one volume, and then from a snapshot file': checkRecovery,
-  'a cluster recovers in the middle of an upgrade from 0.8.0': checkMixedRecovery,
+  'a cluster recovers in the middle of an upgrade from 1.0.0': checkMixedRecovery,
 };
 
 test('on a kubelet', async (t) => {
@@ -86,7 +86,7 @@ async function checkDependency(sh: Shell): Promise<void> {
 }
 
 async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
-  await sh(`helm install db ${CHART_0_8_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
+  await sh(`helm install db ${CHART_1_0_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
   const endpoints = [0, 1, 2].map((n) => `db-${n}.db-members.${namespace}.svc.cluster.local:2379`);
   const client = new Client({ endpoints });
   const uids = async () => (await sh('kubectl get pods -o jsonpath={..metadata.uid}')).split(' ');
@@ -173,7 +173,7 @@ async function checkRecovery(sh: Shell): Promise<void> {
 }
 
 async function checkMixedRecovery(sh: Shell): Promise<void> {
-  await sh(`helm install db ${CHART_0_8_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
+  await sh(`helm install db ${CHART_1_0_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
   await etcdctl(sh, 'db-1', 'put key survived');
   await sh(`${UPGRADE} --set image.tag=
     kubectl delete pvc/data-db-0 pvc/data-db-2 pod/db-0 pod/db-2

@@ -29,19 +29,18 @@ type Releases = Readonly<Partial<Record<Release, () => Programs>>>;
 let loading: Promise<Releases> | undefined;
 let active: Scheduler | undefined;
 
-/** The `checkout` of a process's first call supplies the current release. */
-export async function virtualSite(seed: number, checkout = ROOT): Promise<Site> {
-  loading ??= loadReleases(checkout);
+/** The checkouts of a process's first call supply the current and the previous release. */
+export async function virtualSite(seed: number, checkout = ROOT, previous?: string): Promise<Site> {
+  loading ??= loadReleases(checkout, previous ?? previousRelease());
   return new VirtualSite(seed, await loading);
 }
 
-async function loadReleases(checkout: string): Promise<Releases> {
+async function loadReleases(checkout: string, previous: string | undefined): Promise<Releases> {
   const substitutes = substitutesFor(() => {
     const running = active?.running;
     if (running instanceof VirtualProcess) return running;
     throw new Error('a program runs outside of its process');
   });
-  const previous = previousRelease();
   return {
     current: await loadPrograms(checkout, substitutes),
     ...(previous !== undefined && { previous: await loadPrograms(previous, substitutes) }),

@@ -12,6 +12,7 @@ import {
   CHART_0_6_0,
   CHART_0_7_0,
   CHART_0_8_0,
+  CHART_1_0_0,
   helm,
   skipWithoutHelm as skip,
 } from './helm.js';
@@ -181,7 +182,7 @@ test('--reuse-values from an old chart gets the defaults of the new values', {
 }, async (t) => {
   const reused = temporaryFolder(t, 'chart');
   cpSync(CHART, reused, { recursive: true });
-  for (const old of [CHART_0_2_0, CHART_0_6_0, CHART_0_7_0, CHART_0_8_0]) {
+  for (const old of [CHART_0_2_0, CHART_0_6_0, CHART_0_7_0, CHART_0_8_0, CHART_1_0_0]) {
     writeFileSync(join(reused, 'values.yaml'), await helm(['show', 'values', old]));
     // Chart 0.6.0 has a constant amount, which then counts as the user's.
     const restore = old === CHART_0_6_0 ? [RESTORE, 'restore.bumpRevision=1000000000'] : [RESTORE];

@@ -12,6 +12,7 @@ export const CHART_0_2_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.2.0.t
 export const CHART_0_6_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.6.0.tgz');
 export const CHART_0_7_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.7.0.tgz');
 export const CHART_0_8_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.8.0.tgz');
+export const CHART_1_0_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-1.0.0.tgz');
 
 export const HELM = findCondaProgram('helm', 'kubernetes-helm=4.2.0');
 
