@@ -1,73 +1,92 @@
-// Passwords on their way to be hashed or compared: one at a time, since each takes a processor for
-// 60 ms, and so many may wait at most.
+// Passwords that wait to be hashed or compared. bcrypt runs for one at a time, in the order of
+// password-order.ts. A request waits until it is canceled, and is refused only for lack of memory.
 //
-// Each host has a line of its own, and the lines take turns: one that sends a thousand guesses
-// delays the others by one password, not by a minute. When all places are taken, the end of the
-// longest line has to go.
+// Every guess costs one run of bcrypt, so guesses are never faster than that. An unknown user takes
+// as long as a known one. A repeated password needs no bcrypt (password-results.ts), and a repeated
+// wrong one is not a guess: clients retry outdated passwords, and behind a proxy they share a host
+// with those that have the new one.
 //
-// Guessing is slowed down: after a few wrong passwords for a name the next one from that host
-// waits, longer each time, whether the user exists or not. The same name logs in from elsewhere as
-// ever: nobody can be locked out by guesses. A name that nobody has costs as much time as one that
-// is there, so the answer's time tells nothing.
-//
-// Repeating the last wrong password is not a guess. Clients do that after a password change, and behind
-// a proxy they share a host with those that have the new one. It needs no bcrypt, and adds no delay.
+// While bcrypt is busy, a known right password passes the queue. That lookup would also test guesses
+// for free, because a guesser need not wait for a rejection. So after one miss, no request passes
+// until the missed one has had its bcrypt. A rejection never passes: it would reveal that the user exists.
 
 import { latin1, utf8 } from '../base/bytes.js';
 import { bcryptUnits, type CostAccount, charge } from '../base/cost.js';
 import { type EtcdError, Errors } from '../base/errors.js';
+import type { Host, TimerHandle } from '../host/host.js';
+import { PasswordOrder, type Waiting } from './password-order.js';
 import {
-  PASSWORDS_WAITING_MAX,
-  WRONG_PASSWORD_NAME_BYTES,
-  WRONG_PASSWORD_PAUSE_MS,
-  WRONG_PASSWORD_PAUSE_MS_MAX,
-  WRONG_PASSWORD_USERS_MAX,
-  WRONG_PASSWORDS_FREE,
-  WRONG_PASSWORDS_PAUSED_MAX,
-} from '../base/limits.js';
-import type { Host } from '../host/host.js';
+  type Comparison,
+  type KnownResult,
+  PasswordResults,
+  RIGHT_PASSWORD_MS,
+} from './password-results.js';
 
 export interface PasswordQueueOptions {
   readonly host: Pick<Host, 'clock' | 'crypto' | 'timers' | 'passwords'>;
   readonly bcryptCost: number;
+  /** What the waiting requests may take for longer than a burst. */
+  readonly waitingBytesMax: number;
   /** Derives text to store after a new hash. Yields undefined if it fails. */
   readonly suffixOf?:
     | ((password: string, done: (suffix: string | undefined) => void) => void)
     | undefined;
 }
 
-export interface PasswordLogin {
-  readonly name: string;
-  readonly password: string;
-  /** undefined for a name that nobody has. */
-  readonly hash: string | undefined;
-  /** The result of a SASL proof, which replaces the password and is throttled like one. */
-  readonly proof?: boolean | undefined;
-  /** The host that asks. */
+export interface Sender {
+  /** The client's host. */
   readonly from: string;
+  readonly requestBytes: number;
   readonly account?: CostAccount | undefined;
 }
 
-export interface NewPassword extends Pick<PasswordLogin, 'password' | 'from' | 'account'> {
+export interface PasswordLogin extends Sender {
+  readonly name: string;
+  readonly password: string;
+  /** undefined for an unknown user. */
+  readonly hash: string | undefined;
+  /** The result of a SASL proof, which replaces the password and is throttled like one. */
+  readonly proof?: boolean | undefined;
+}
+
+export interface NewPassword extends Sender {
+  readonly password: string;
   /** The user's password field. Its bcrypt hash is kept if the password and the cost are the same. */
   readonly current?: string | undefined;
 }
 
-interface Work {
-  readonly run: (over: () => void) => void;
-  readonly refuse: () => void;
-  isCancelled: boolean;
+/** `done` is undefined once the caller has left. */
+interface LoginWork extends Comparison {
+  readonly kind: 'login';
+  readonly proof: boolean | undefined;
+  readonly account: CostAccount | undefined;
+  done: ((isRight: boolean | EtcdError) => void) | undefined;
+  delay: TimerHandle | undefined;
 }
 
-interface WrongPasswords {
-  readonly count: number;
-  /** Before that the next one is not looked at. */
-  readonly untilUs: number;
-  /** Of the last wrong password, with the hash that rejected it. A SASL proof has none. */
-  readonly digest: string | undefined;
+interface HashWork {
+  readonly kind: 'hash';
+  readonly request: NewPassword;
+  done: ((hash: string | EtcdError) => void) | undefined;
 }
+
+type Work = LoginWork | HashWork;
 
 const HASH_CHARS = 60;
+/** The client chooses the length of a name, so only this much of it identifies a source. */
+const NAME_BYTES_MAX = 128;
+/** Slows down a client that retries a wrong password without a pause. */
+const REPETITION_DELAY_MS = 100;
+/** A lookup and its proposal take about 20 µs. */
+const LOOKUPS_PER_SLICE = 512;
+/** A waiting call and its place here, without the request. */
+const CALL_BYTES = 2048;
+/** A burst with one password is over after a single bcrypt, so it may exceed `waitingBytesMax` for this long. */
+const BURST_MS = 1000;
+/** For this long after a refusal, an excess is not a burst. */
+const OVERLOAD_MS = 10_000;
+/** Refusals make some space at once, because choosing them sorts all requests. */
+const KEPT_PART = 3 / 4;
 
 /** Whether two password fields have the same bcrypt hash, and so accept the same password. */
 export function hasSameHash(one = '', other = ''): boolean {
@@ -76,32 +95,160 @@ export function hasSameHash(one = '', other = ''): boolean {
 
 export class PasswordQueue {
   private readonly options: PasswordQueueOptions;
-  /** By host; none is empty. The one whose turn it is comes first. */
-  private readonly lines = new Map<string, Work[]>();
-  private waitingCount = 0;
+  private readonly order: PasswordOrder<Work>;
+  private readonly results: PasswordResults;
+  /** It takes as long as the hash of a user, and matches no password. */
+  private readonly decoyHash: string;
   private isBusy = false;
-  /** Those that are not in the queue yet, by host and name. */
-  private readonly paused = new Map<string, number>();
-  private readonly wrong = new Map<string, WrongPasswords>();
+  private isDrainDue = false;
+  /** The guess that was looked up ahead of its turn. It expires, because its caller may leave. */
+  private miss: { readonly ordinal: number; readonly untilUs: number } | undefined = undefined;
+  private isSheddingDue = false;
+  private overloadEndUs = 0;
 
   constructor(options: PasswordQueueOptions) {
     this.options = options;
+    this.order = new PasswordOrder(options.host, () => this.scheduleDrain());
+    this.results = new PasswordResults(options.host);
+    this.decoyHash = `$2a$${String(options.bcryptCost).padStart(2, '0')}$`.padEnd(HASH_CHARS, '.');
   }
 
   hash(request: NewPassword, done: (hash: string | EtcdError) => void): { cancel(): void } {
-    const { password, from } = request;
+    return this.enqueue({ kind: 'hash', request, done }, request, request.from);
+  }
+
+  compare(login: PasswordLogin, done: (isRight: boolean | EtcdError) => void): { cancel(): void } {
+    const { name, password, hash: field = '', proof, from, account } = login;
+    // Like Go's bcrypt, ignore what follows the hash.
+    const hasHash = proof === undefined && field.length >= HASH_CHARS;
+    const hash = hasHash ? field.slice(0, HASH_CHARS) : this.decoyHash;
+    const key = `${from} ${latin1(utf8(name).slice(0, NAME_BYTES_MAX))}`;
+    const delay = undefined;
+    const work: Work = { kind: 'login', name, password, hash, proof, account, done, delay };
+    return this.enqueue(work, login, key);
+  }
+
+  private enqueue(work: Work, { from, requestBytes }: Sender, key: string): { cancel(): void } {
+    const request = this.order.add(work, { from, key, sizeBytes: CALL_BYTES + requestBytes });
+    this.scheduleShedding();
+    return {
+      cancel: () => {
+        work.done = undefined;
+        if (work.kind === 'login') work.delay?.cancel();
+        this.order.remove(request);
+      },
+    };
+  }
+
+  // ---- order
+
+  private scheduleDrain(): void {
+    if (this.isDrainDue) return;
+    this.isDrainDue = true;
+    this.options.host.timers.endOfTurn(() => this.drain());
+  }
+
+  private drain(): void {
+    for (let count = 0; count < LOOKUPS_PER_SLICE; count++) {
+      if (this.isBusy ? this.checkAhead() : this.checkNext()) continue;
+      this.isDrainDue = false;
+      return;
+    }
+    if (!this.isBusy) this.order.rotate();
+    this.options.host.timers.after(0, () => this.drain());
+  }
+
+  /** Returns false if no request is ready. */
+  private checkNext(): boolean {
+    const request = this.order.next;
+    if (request === undefined) return false;
+    if (this.miss?.ordinal === request.ordinal) this.miss = undefined;
+    const { work } = request;
+    if (work.kind === 'hash') {
+      this.runHash(request, work);
+      return true;
+    }
+    const known = this.lookUp(work);
+    if (known === 'right') this.accept(request, work);
+    else if (known === 'wrong') this.rejectRepetition(request, work);
+    else this.runComparison(request, work, known);
+    return true;
+  }
+
+  /** Returns false if no request may pass the queue. */
+  private checkAhead(): boolean {
+    const nowUs = this.options.host.clock.monotonicUs();
+    if (this.miss !== undefined && this.miss.untilUs > nowUs) return false;
+    const request = this.order.takeCandidate();
+    if (request === undefined) return false;
+    const { work, ordinal } = request;
+    if (work.kind === 'hash') return true;
+    if (work.proof === undefined && !this.results.knowsPasswordOf(work.hash)) return true;
+    const known = this.lookUp(work);
+    if (known === 'right') this.accept(request, work);
+    else if (known !== 'wrong') this.miss = { ordinal, untilUs: nowUs + RIGHT_PASSWORD_MS * 1000 };
+    return true;
+  }
+
+  private lookUp(login: LoginWork): KnownResult {
+    if (login.proof === undefined) return this.results.lookUp(login);
+    return login.proof ? 'right' : 'unknown';
+  }
+
+  private accept(request: Waiting<Work>, login: LoginWork): void {
+    this.order.forgetGuesses(request);
+    this.order.remove(request);
+    login.done?.(true);
+  }
+
+  private rejectRepetition(request: Waiting<Work>, login: LoginWork): void {
+    this.order.remove(request);
+    login.delay = this.options.host.timers.after(REPETITION_DELAY_MS, () => login.done?.(false));
+  }
+
+  // ---- bcrypt
+
+  private occupy(request: Waiting<Work>): void {
+    this.isBusy = true;
+    this.order.start(request);
+  }
+
+  private release(request: Waiting<Work>): void {
+    this.isBusy = false;
+    this.order.finish(request);
+    this.scheduleDrain();
+  }
+
+  private runComparison(request: Waiting<Work>, login: LoginWork, known: KnownResult): void {
+    const { password, hash } = login;
+    this.occupy(request);
+    // In advance, because the client may leave while bcrypt runs.
+    charge(login.account, bcryptUnits(costOf(hash)));
+    this.options.host.passwords.compare(password, hash, (isEqual) => {
+      const isRight = isEqual && hash !== this.decoyHash;
+      if (isRight !== undefined && login.proof === undefined) this.results.add(login, isRight);
+      if (isRight) this.order.forgetGuesses(request);
+      else if (isRight === false && known === 'unknown') this.order.countGuess(request);
+      this.release(request);
+      login.done?.(isRight ?? Errors.tooManyRequests);
+    });
+  }
+
+  private runHash(request: Waiting<Work>, work: HashWork): void {
     const { suffixOf } = this.options;
-    return this.enqueue(from, done, (answer) => {
-      this.keepOrHash(request, (hash) => {
-        if (hash === undefined || suffixOf === undefined) answer(hash ?? Errors.tooManyRequests);
-        else
-          suffixOf(password, (suffix) => answer(suffix ? hash + suffix : Errors.tooManyRequests));
-      });
+    const finish = (hash: string | undefined): void => {
+      this.release(request);
+      work.done?.(hash ?? Errors.tooManyRequests);
+    };
+    this.occupy(request);
+    this.keepOrHash(work.request, (hash) => {
+      if (hash === undefined || suffixOf === undefined) finish(hash);
+      else suffixOf(work.request.password, (suffix) => finish(suffix ? hash + suffix : undefined));
     });
   }
 
   private keepOrHash(
-    { password, current = '', account }: Omit<NewPassword, 'from'>,
+    { password, current = '', account }: Pick<NewPassword, 'password' | 'current' | 'account'>,
     done: (hash: string | undefined) => void,
   ): void {
     const { host, bcryptCost } = this.options;
@@ -117,188 +264,29 @@ export class PasswordQueue {
     });
   }
 
-  compare(
-    { name, password, hash, proof, from, account }: PasswordLogin,
-    done: (isRight: boolean | EtcdError) => void,
-  ): { cancel(): void } {
-    const { host } = this.options;
-    // Like Go's bcrypt, ignore what follows the hash.
-    const isHash = proof === undefined && hash !== undefined && hash.length >= HASH_CHARS;
-    const check = (then: (isEqual: boolean | undefined) => void): void => {
-      if (proof === true) host.timers.endOfTurn(() => then(true));
-      else {
-        const stored = isHash ? hash.slice(0, HASH_CHARS) : this.nobodysHash();
-        const units = bcryptUnits(costOf(stored));
-        // In advance, because the client may leave while bcrypt runs.
-        charge(account, units);
-        host.passwords.compare(password, stored, (isEqual, isCached) => {
-          if (isCached) charge(account, -units);
-          then(isEqual);
-        });
-      }
-    };
-    const guesser = guesserOf(from, name);
-    const compare = (): { cancel(): void } =>
-      this.enqueue(from, done, (answer) => {
-        // Only after the pause, so that the last wrong password cannot be guessed faster than the right one.
-        const digest = proof === undefined ? this.digestOf(password, hash) : undefined;
-        if (digest !== undefined && digest === this.wrong.get(guesser)?.digest) {
-          host.timers.endOfTurn(() => answer(false, WRONG_PASSWORD_PAUSE_MS));
-          return;
-        }
-        check((isEqual) => {
-          const isRight = proof ?? (isEqual === true && isHash);
-          if (isEqual !== undefined) this.remember(guesser, isRight, digest);
-          answer(isEqual === undefined ? Errors.tooManyRequests : isRight);
-        });
-      });
-    const pauseUs = (this.wrong.get(guesser)?.untilUs ?? 0) - host.clock.monotonicUs();
-    if (pauseUs <= 0) return compare();
-    const pausedCount = this.paused.get(guesser) ?? 0;
-    if (pausedCount >= WRONG_PASSWORDS_PAUSED_MAX) return this.refuse(done);
-    this.paused.set(guesser, pausedCount + 1);
-    const timer = host.timers.after(pauseUs / 1000, () => {
-      this.leavePause(guesser);
-      pending = compare();
-    });
-    let pending: { cancel(): void } = {
-      cancel: () => {
-        this.leavePause(guesser);
-        timer.cancel();
-      },
-    };
-    return { cancel: () => pending.cancel() };
+  // ---- memory
+
+  private scheduleShedding(): void {
+    const { host, waitingBytesMax } = this.options;
+    if (this.isSheddingDue || this.order.sizeBytes <= waitingBytesMax) return;
+    this.isSheddingDue = true;
+    const isOverloaded = host.clock.monotonicUs() < this.overloadEndUs;
+    host.timers.after(isOverloaded ? 0 : BURST_MS, () => this.shed());
   }
 
-  private digestOf(password: string, hash = this.nobodysHash()): string {
-    return latin1(this.options.host.crypto.hmacSha256(utf8(hash), utf8(password)));
-  }
-
-  private leavePause(guesser: string): void {
-    const count = (this.paused.get(guesser) ?? 0) - 1;
-    if (count > 0) this.paused.set(guesser, count);
-    else this.paused.delete(guesser);
-  }
-
-  private refuse(done: (refusal: EtcdError) => void): { cancel(): void } {
-    let isCancelled = false;
-    this.options.host.timers.endOfTurn(() => {
-      if (!isCancelled) done(Errors.tooManyRequests);
-    });
-    return {
-      cancel: () => {
-        isCancelled = true;
-      },
-    };
-  }
-
-  private enqueue<Answer>(
-    from: string,
-    done: (answer: Answer | EtcdError) => void,
-    ask: (answer: (value: Answer | EtcdError, delayMs?: number) => void) => void,
-  ): { cancel(): void } {
-    const hasRoom = this.waitingCount < PASSWORDS_WAITING_MAX || this.makeRoom(from);
-    if (!hasRoom) return this.refuse(done);
-    const work: Work = {
-      isCancelled: false,
-      refuse: () => {
-        refusal = this.refuse(done);
-      },
-      run: (over) =>
-        ask((value, delayMs) => {
-          over();
-          if (work.isCancelled) return;
-          if (delayMs === undefined) done(value);
-          else refusal = this.options.host.timers.after(delayMs, () => done(value));
-        }),
-    };
-    let refusal: { cancel(): void } | undefined;
-    const line = this.lines.get(from) ?? [];
-    line.push(work);
-    this.lines.set(from, line);
-    this.waitingCount++;
-    this.next();
-    return {
-      cancel: () => {
-        work.isCancelled = true;
-        refusal?.cancel();
-        this.leaveLine(from, work);
-      },
-    };
-  }
-
-  /** Only a line that stays longer than that of `from` gives a place away. */
-  private makeRoom(from: string): boolean {
-    let length = (this.lines.get(from)?.length ?? 0) + 1;
-    let longest: string | undefined;
-    for (const [host, line] of this.lines) {
-      if (line.length <= length) continue;
-      longest = host;
-      length = line.length;
+  private shed(): void {
+    const { host, waitingBytesMax } = this.options;
+    this.isSheddingDue = false;
+    if (this.order.sizeBytes <= waitingBytesMax) return;
+    this.overloadEndUs = host.clock.monotonicUs() + OVERLOAD_MS * 1000;
+    for (const request of this.order.excessOver(waitingBytesMax * KEPT_PART)) {
+      this.order.remove(request);
+      request.work.done?.(Errors.tooManyRequests);
     }
-    const last = longest === undefined ? undefined : this.lines.get(longest)?.at(-1);
-    if (longest === undefined || last === undefined) return false;
-    this.leaveLine(longest, last);
-    last.refuse();
-    return true;
-  }
-
-  private leaveLine(from: string, work: Work): void {
-    const line = this.lines.get(from) ?? [];
-    const at = line.lastIndexOf(work);
-    if (at < 0) return;
-    line.splice(at, 1);
-    this.waitingCount--;
-    if (line.length === 0) this.lines.delete(from);
-  }
-
-  private next(): void {
-    const first = this.lines.entries().next();
-    if (this.isBusy || first.done) return;
-    const [from, line] = first.value;
-    const [work] = line;
-    // The next turn is another host's.
-    if (this.lines.size > 1) {
-      this.lines.delete(from);
-      this.lines.set(from, line);
-    }
-    this.leaveLine(from, work);
-    this.isBusy = true;
-    work.run(() => {
-      this.isBusy = false;
-      this.next();
-    });
-  }
-
-  private remember(guesser: string, isRight: boolean, digest: string | undefined): void {
-    const count = (this.wrong.get(guesser)?.count ?? 0) + 1;
-    this.wrong.delete(guesser);
-    if (isRight) return;
-    const doublings = count - WRONG_PASSWORDS_FREE;
-    const pauseMs =
-      doublings < 0
-        ? 0
-        : Math.min(WRONG_PASSWORD_PAUSE_MS * 2 ** doublings, WRONG_PASSWORD_PAUSE_MS_MAX);
-    const untilUs = this.options.host.clock.monotonicUs() + pauseMs * 1000;
-    const oldest = this.wrong.keys().next();
-    if (this.wrong.size >= WRONG_PASSWORD_USERS_MAX && !oldest.done)
-      this.wrong.delete(oldest.value);
-    this.wrong.set(guesser, { count, untilUs, digest });
-  }
-
-  /** It takes the same time, and no password fits. */
-  private nobodysHash(): string {
-    const cost = String(this.options.bcryptCost).padStart(2, '0');
-    return `$2a$${cost}$`.padEnd(HASH_CHARS, '.');
   }
 }
 
 /** A client may supply a hash, and bcrypt rejects an invalid cost at once. */
 function costOf(hash: string): number {
   return Number(/^\$2\w?\$([0-2]\d|3[01])\$/.exec(hash)?.[1] ?? 0);
-}
-
-/** What is kept of a name is a copy of its beginning: a stranger chooses how long it is. */
-function guesserOf(from: string, name: string): string {
-  return `${from} ${latin1(utf8(name).slice(0, WRONG_PASSWORD_NAME_BYTES))}`;
 }

@@ -222,26 +222,10 @@ export const JWT_REMEMBERED_MAX = 10_000;
 /** How often it is looked whether their keys were replaced, and how long a file of keys may be. */
 export const JWT_KEYS_LOOK_MS = 10_000;
 export const JWT_KEY_BYTES_MAX = 65_536;
-/** Passwords that wait to be hashed; at 60 ms each the last one waits a minute. */
-export const PASSWORDS_WAITING_MAX = 1000;
-/** How long a password that was right is known without bcrypt, and how many of them. */
-export const KNOWN_PASSWORD_MS = 300_000;
-export const KNOWN_PASSWORDS_MAX = 1000;
 /** bcrypt looks no further. */
 export const PASSWORD_BYTES_MAX = 72;
 /** A login that is longer is nobody's: a name has 32 KiB at most. A thousand of them may wait. */
 export const LOGIN_BYTES_MAX = 36_864;
-/**
- * After this many wrong passwords in a row the next one for the same user, from the same host,
- * waits, twice as long each time. So many are remembered, each with the beginning of its name.
- */
-export const WRONG_PASSWORDS_FREE = 3;
-export const WRONG_PASSWORD_PAUSE_MS = 100;
-export const WRONG_PASSWORD_PAUSE_MS_MAX = 3200;
-export const WRONG_PASSWORD_USERS_MAX = 10_000;
-export const WRONG_PASSWORD_NAME_BYTES = 128;
-/** Logins of one name that may wait for that: others need the room. */
-export const WRONG_PASSWORDS_PAUSED_MAX = 10;
 /** A login or write whose user changed meanwhile is tried again so often. */
 export const AUTH_CHANGES_OUTLIVED_MAX = 8;
 

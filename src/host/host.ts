@@ -521,12 +521,8 @@ export interface ChainLink {
 export interface Passwords {
   /** `$2a$…`, 60 characters. */
   hash(password: string, cost: number, done: (hash: string | undefined) => void): void;
-  /** false also where `hash` is none. `isCached`: bcrypt did not have to run. */
-  compare(
-    password: string,
-    hash: string,
-    done: (isEqual: boolean | undefined, isCached?: boolean) => void,
-  ): void;
+  /** false also where `hash` is none. */
+  compare(password: string, hash: string, done: (isEqual: boolean | undefined) => void): void;
 }
 
 /** 'too-large': it would inflate over the limit; the others are kinds of damage. */

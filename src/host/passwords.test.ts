@@ -46,15 +46,3 @@ test('without cryptography', async () => {
 function clearable(timer: NodeJS.Timeout): { cancel(): void } {
   return { cancel: () => clearTimeout(timer) };
 }
-
-test('Node reports a comparison that needed no bcrypt', async (t) => {
-  const passwords = createNodePasswords(createBorder(assert.fail));
-  t.after(() => passwords.close());
-  const hash = await hashOf(passwords, 'right');
-  const results = [];
-  for (const password of ['right', 'right', 'wrong'])
-    results.push(
-      await new Promise((done) => passwords.compare(password, hash, (...all) => done(all.join()))),
-    );
-  assert.deepEqual(results, ['true,false', 'true,true', 'false,false']);
-});

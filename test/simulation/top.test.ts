@@ -4,6 +4,8 @@
 import assert from 'node:assert/strict';
 import { traffic as check } from '../../src/client/admin/doctor/traffic-checks.js';
 import { ClusterTraffic } from '../../src/client/admin/traffic.js';
+import { createNodeCrypto } from '../../src/host/node/node-crypto.js';
+import { createMemoryPasswords } from '../../src/sim/world/memory-passwords.js';
 import { ROOT_ACCOUNT } from '../../src/sim/client-cluster.js';
 import { scenario, times } from './client-scenario.js';
 
@@ -82,14 +84,19 @@ for (const [name, [expected, run]] of Object.entries(STORIES)) {
   });
 }
 
-scenario('doctor names a client that logs in for each request', 1, async (cluster, admin) => {
+scenario('doctor names a client whose logins need bcrypt', 1, async (cluster, admin) => {
+  // Eight times the work of the default cost.
+  const passwords = createMemoryPasswords({ after: (_, run) => run() }, createNodeCrypto());
+  const hash = await new Promise((done) => passwords.hash('app', 13, done));
+  await admin.rpc.auth.userAdd({ name: 'app', password: '' });
+  await admin.rpc.auth.userChangePassword({ name: 'app', hashedPassword: btoa(hash) });
   await cluster.enableAuth(admin);
   const root = cluster.newClient('root', { account: ROOT_ACCOUNT });
   await root.kv.get('/hot');
   await cluster.sleep(7000);
   await times(100, () => root.kv.get('/hot'));
   const { auth } = cluster.newClient('culprit').rpc;
-  await times(8, () => auth.authenticate({ name: 'root', password: ROOT_ACCOUNT.password }));
+  await times(8, () => auth.authenticate({ name: 'app', password: 'app' }));
   await assert.rejects(
     auth.authenticate({ name: 'rosebud', password: '' }),
     /authentication failed/,
@@ -99,8 +106,8 @@ scenario('doctor names a client that logs in for each request', 1, async (cluste
     members: [{ id: '1', name: 'a' }],
     traffic: new Map([['1', report]]),
   });
-  assert.match(message, /about 89% of it for user root at .*, mostly Auth.Authenticate\.$/);
-  assert.deepEqual(report.users.map(({ subject }) => subject.user).sort(), ['', 'root']);
+  assert.match(message, /about 89% of it for user app at .*, mostly Auth.Authenticate\.$/);
+  assert.deepEqual(report.users.map(({ subject }) => subject.user).sort(), ['', 'app', 'root']);
 });
 
 scenario(

@@ -9,6 +9,7 @@
 
 import type { Tenants } from '../../auth/tenants.js';
 import { isNameTooLong } from '../../auth/auth-store.js';
+import type { Sender } from '../../auth/password-queue.js';
 import { fail } from '../../base/assert.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { LOGIN_BYTES_MAX } from '../../base/limits.js';
@@ -34,6 +35,7 @@ import { callerRefusal, writeFor } from './callers.js';
 import { grantPermission } from './grant-permission.js';
 import type { Handler, Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
+import { loginError } from './login-errors.js';
 import { writeTraced } from './traced-work.js';
 import type { WriteServer } from '../server-views.js';
 import { type LogIn, SaslService } from './sasl.js';
@@ -99,7 +101,9 @@ export function authHandlers(server: WriteServer): Handlers<'Auth' | 'Sasl'> {
         call.fail(Errors.authFailed);
         return;
       }
-      logIn(call, { name, password }, (outcome) => reply(server, call, outcome));
+      logIn(call, { name, password }, (outcome) =>
+        reply(server, call, isEtcdError(outcome) ? loginError(call, outcome) : outcome),
+      );
     },
     'Auth.RoleAdd': (call, { name }, bytes) => {
       if (isNameTooLong(name)) call.fail(Errors.requestTooLarge);
@@ -147,7 +151,8 @@ function logInWith(server: WriteServer, authentication: Authentication): LogIn {
       writeTraced(server, call, { kind, bytes, deadlineUs: call.deadlineUs }, applied);
     };
     call.noteUser?.(name);
-    const request = { name, password, isProven, write, from: hostOf(call), account: call.origin };
+    const { from, requestBytes, account } = senderOf(call);
+    const request = { name, password, isProven, write, from, requestBytes, account };
     endWithCall(call, authentication.login(request, done));
   };
 }
@@ -191,7 +196,7 @@ function hashFor(
     call.fail(refusal);
     return;
   }
-  const request = { password, current, from: hostOf(call), account: call.origin };
+  const request = { password, current, ...senderOf(call) };
   const work = authentication.hash(request, (hashed) => {
     if (isEtcdError(hashed)) call.fail(hashed);
     else then(hashed);
@@ -199,8 +204,9 @@ function hashFor(
   endWithCall(call, work);
 }
 
-function hostOf({ peer: { address } }: ServerCall): string {
-  return address.kind === 'tcp' ? address.host : address.kind;
+function senderOf({ peer: { address }, origin }: ServerCall): Sender {
+  const from = address.kind === 'tcp' ? address.host : address.kind;
+  return { from, requestBytes: origin?.request?.length ?? 0, account: origin };
 }
 
 function propose(server: WriteServer, call: ServerCall, kind: number, bytes: Uint8Array): void {

@@ -67,7 +67,7 @@ export function createNodePasswords(border: Border): Passwords & { close(): void
       ),
     compare: (password, hash, done) =>
       ask({ kind: 'compare', password, hash }, (value) =>
-        done(value === undefined ? undefined : value !== false, value === 'cached'),
+        done(value === undefined ? undefined : value === true),
       ),
     close: () => {
       const closed = worker;

@@ -6,10 +6,9 @@
 // administrator sees that somebody guesses.
 // Source: etcd server/etcdserver/v3_server.go (Authenticate, UserAdd).
 
-import { type NewPassword, PasswordQueue } from '../../auth/password-queue.js';
+import { type NewPassword, PasswordQueue, type Sender } from '../../auth/password-queue.js';
 import { encodeBase64 } from '../../base/base64.js';
 import { fromLatin1, utf8 } from '../../base/bytes.js';
-import type { CostAccount } from '../../base/cost.js';
 import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import { AUTH_CHANGES_OUTLIVED_MAX, PASSWORD_BYTES_MAX } from '../../base/limits.js';
 import {
@@ -29,25 +28,24 @@ import { createVerifier } from '../../auth/scram-verifier.js';
 export interface AuthenticationPorts {
   readonly host: Host;
   readonly log: Logger;
-  readonly options: Pick<MemberOptions, 'bcryptCost' | 'hasScram'>;
+  readonly options: Pick<MemberOptions, 'bcryptCost' | 'hasScram' | 'heldRequestsBytes'>;
   readonly state: Pick<State, 'auth'>;
   read(answer: ReadAnswer): void;
 }
 
-export interface LoginRequest {
+export interface LoginRequest extends Sender {
   readonly name: string;
   readonly password: string;
   /** Replaces the password check. Receives the user's current password field. */
   readonly isProven?: ((hash: string) => boolean) | undefined;
   /** Proposes the login for the call that asks. */
   readonly write: (proposal: Proposal, answer: Answer) => void;
-  /** The host that asks. */
-  readonly from: string;
-  readonly account?: CostAccount | undefined;
 }
 
 /** Of a name that somebody has invented, the log gets so much. */
 const NAME_LOGGED_CHARS = 100;
+/** Logins need no credentials, so they must leave part of the budget for requests to other calls. */
+const WAITING_PART = 1 / 2;
 
 export class Authentication {
   private readonly server: AuthenticationPorts;
@@ -60,12 +58,13 @@ export class Authentication {
     this.passwords = new PasswordQueue({
       host,
       bcryptCost,
+      waitingBytesMax: options.heldRequestsBytes * WAITING_PART,
       suffixOf: hasScram
         ? (password, done) => createVerifier(host, password, bcryptCost, done)
         : undefined,
     });
     // The first hash takes several times as long as the next ones: clients wait, and need not.
-    const warmUp = { password: '', from: '' };
+    const warmUp = { password: '', from: '', requestBytes: 0 };
     if (server.state.auth.isEnabled) this.passwords.hash(warmUp, () => undefined);
   }
 
@@ -83,8 +82,8 @@ export class Authentication {
         return;
       }
       const proof = request.isProven && user !== undefined && request.isProven(user.hash);
-      const { name, password, from, account } = request;
-      const login = { name, password, from, account, proof, hash: user?.hash };
+      const { name, password, from, requestBytes, account } = request;
+      const login = { name, password, from, requestBytes, account, proof, hash: user?.hash };
       pending = this.passwords.compare(login, (isRight) => {
         if (isRight === true) {
           this.propose(request, (outcome) => {
