@@ -6,7 +6,7 @@
 
 import { Code, Errors } from '../../base/errors.js';
 import { SERVER_VERSION } from '../../base/version.js';
-import { latin1, utf8 } from '../../base/bytes.js';
+import { EMPTY_BYTES, latin1, utf8 } from '../../base/bytes.js';
 import type { TimerHandle } from '../../host/host.js';
 import type { ClientCall, GrpcChannel, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import { DEADLINE_EXCEEDED } from '../../wire/grpc-request.js';
@@ -21,6 +21,7 @@ import { isFromLearner } from '../calls/transient.js';
 import { type SaslAccount, SaslLogin } from './sasl-login.js';
 import { type Account, type AccountProvider, accountFailure, fetchAccount } from './account.js';
 import { EtcdError } from '../calls/etcd-error.js';
+import { RejectedPassword } from './rejected-password.js';
 import { CLOSED } from '../calls/statuses.js';
 
 /** A login without a response for this long is also sent to the next endpoint. */
@@ -33,6 +34,7 @@ export const VERSION: Metadata = [
   ['client-api-version', `${SERVER_VERSION.major}.${SERVER_VERSION.minor}`],
 ];
 const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
+const AUTH_FAILED = { code: Errors.authFailed.code, message: Errors.authFailed.message };
 
 export class Credentials {
   private readonly balance: Balance;
@@ -40,6 +42,7 @@ export class Credentials {
   private sasl: SaslAccount | undefined;
   private readonly waiting = new Set<ChannelDone>();
   private readonly provider: AccountProvider | undefined;
+  private readonly rejected: RejectedPassword;
   private fetching: AbortController | undefined;
   private hasGivenToken = false;
   /** The provider has been called again for the login in progress. */
@@ -54,6 +57,7 @@ export class Credentials {
 
   constructor(balance: Balance, account: Account | AccountProvider | undefined) {
     this.balance = balance;
+    this.rejected = new RejectedPassword(balance.options.host.clock);
     this.metadata = VERSION;
     balance.health.metadata = VERSION;
     if (typeof account === 'function') this.provider = account;
@@ -153,8 +157,16 @@ export class Credentials {
     );
   }
 
+  private authenticate(channel: GrpcChannel): void {
+    if (this.login === undefined || !this.rejected.holdsBack(this.login)) this.sendLogin(channel);
+    else {
+      const { timers } = this.balance.options.host;
+      timers.endOfTurn(() => this.onLogin(channel, AUTH_FAILED, EMPTY_BYTES));
+    }
+  }
+
   /** Every call waits for the login, so a member that is slow to respond is not the only one asked. */
-  private authenticate(first: GrpcChannel): void {
+  private sendLogin(first: GrpcChannel): void {
     const { user: name, password } = this.login ?? { user: '', password: '' };
     const request = encodeAuthenticateRequest(newAuthenticateRequest({ name, password }));
     const options = { metadata: VERSION, timeoutMs: this.balance.options.connectTimeoutMs };
@@ -183,6 +195,8 @@ export class Credentials {
           calls.delete(other);
           other.cancel();
         }
+        if (status.message === Errors.authFailed.message) this.rejected.noteRejection();
+        else if (status.code === Code.ok) this.rejected.clear();
         this.onLogin(channel, status, message);
       };
       const call: ClientCall = this.sasl

@@ -4,7 +4,7 @@
 // cannot be repeated elsewhere. With several endpoints, the one that first passes a probe is
 // therefore chosen before anything is sent, and it is probed again while calls are in flight.
 
-import { Code, type StatusCode } from '../../base/errors.js';
+import { Code, Errors, type StatusCode } from '../../base/errors.js';
 import { CLIENT_PROBE_TIMEOUT_MS } from '../../base/limits.js';
 import type { TimerHandle } from '../../host/host.js';
 import { webHost } from '../../host/web-host.js';
@@ -14,6 +14,7 @@ import {
   accountFailure,
   fetchAccount,
 } from '../transport/account.js';
+import { RejectedPassword } from '../transport/rejected-password.js';
 import { EtcdError, hasReason } from '../calls/etcd-error.js';
 import { CLOSED, TIMED_OUT, UNHEALTHY } from '../calls/statuses.js';
 import { backoffMs } from '../calls/transient.js';
@@ -39,6 +40,7 @@ export class Gateway {
   private loggingIn: Promise<void> | undefined;
   /** The account of the last call that succeeded. */
   private provenAccount: Account | AccountProvider | undefined;
+  private readonly rejected = new RejectedPassword(webHost.clock);
   private url: string | undefined;
   private choosing: Promise<void> | undefined;
   private timer: TimerHandle | undefined;
@@ -55,6 +57,7 @@ export class Gateway {
     this.account = account;
     this.token = account !== undefined && 'token' in account ? account.token : token;
     this.loggingIn = undefined;
+    this.rejected.clear();
   }
 
   /** Drops the token if the error is about it and a login can replace it. */
@@ -206,9 +209,16 @@ export class Gateway {
       typeof source === 'function'
         ? await fetchAccount(async () => rejectSasl(await source()), webHost.timers, signal)
         : source;
-    return 'user' in account
-      ? this.authenticate(account.user, account.password, signal)
-      : account.token;
+    if (!('user' in account)) return account.token;
+    if (this.rejected.holdsBack(account)) throw new EtcdError(Errors.authFailed);
+    try {
+      const token = await this.authenticate(account.user, account.password, signal);
+      this.rejected.clear();
+      return token;
+    } catch (error) {
+      if (hasReason(error, 'authFailed')) this.rejected.noteRejection();
+      throw error;
+    }
   }
 
   private async checkHealth(): Promise<void> {
