@@ -86,6 +86,7 @@ interface Place {
   readonly connectionsMax: number;
   readonly isAffordable: () => boolean;
   readonly held?: boolean;
+  readonly closesIdle?: boolean;
   /** Who comes with a certificate must come from an address that it names. */
   readonly checksAddress?: boolean;
   readonly into: Port[];
@@ -249,7 +250,7 @@ export class Listener {
       descriptorBudget(host, this.options.log, kind);
     // A flood on the peer ports must leave descriptors for clients.
     const peersMax = Math.floor(host.limits.openFilesMax() / 2 / this.options.peerAddresses.length);
-    const peer = { connectionsMax: peersMax, isAffordable: budget('peer') };
+    const peer = { connectionsMax: peersMax, isAffordable: budget('peer'), closesIdle: true };
     const client = {
       connectionsMax,
       isAffordable: budget('client'),
@@ -419,7 +420,7 @@ export class Listener {
 
   private openPort(place: Place, done: (error: NetworkError | undefined) => void): void {
     const { network, clock, timers } = this.options.host;
-    const { grpc, http, connectionsMax, isAffordable, held = false } = place;
+    const { grpc, http, connectionsMax, isAffordable, closesIdle, held = false } = place;
     const { traffic = 'plain' } = place.address;
     const tls = traffic === 'plain' ? undefined : this.tlsOf(place);
     const plain = traffic !== 'secure';
@@ -437,6 +438,7 @@ export class Listener {
       tls,
       connectionsMax,
       isAffordable,
+      closesIdle,
       held,
     };
     listenPort(options, place.address, (error, port) => {

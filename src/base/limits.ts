@@ -471,7 +471,7 @@ export const GATEWAY_REQUESTS_PER_TURN = 64;
 
 /** Bytes that a new connection may send before its protocol must be known (etcd's cmux: 4096). */
 export const SNIFF_BYTES_MAX = 4096;
-/** How long it may take to send them, and to finish a TLS handshake. */
+/** How long a TLS handshake may take, and after how long a connection without a request is idle. */
 export const SNIFF_TIMEOUT_MS = 10_000;
 /** A start that takes longer serves probes, metrics and the console before the member is ready. */
 export const STARTUP_HOLD_MS = 3000;

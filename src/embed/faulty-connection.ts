@@ -105,6 +105,10 @@ export class FaultyConnection implements Connection {
     return this.inner.alpn;
   }
 
+  get isHandshaking(): boolean | undefined {
+    return this.inner.isHandshaking;
+  }
+
   get peerCertificate(): PeerCertificate | undefined {
     return this.inner.peerCertificate;
   }

@@ -332,6 +332,8 @@ export interface Connection {
   /** Negotiated by TLS; undefined without TLS or without ALPN. */
   readonly alpn: string | undefined;
   readonly peerCertificate: PeerCertificate | undefined;
+  /** After `upgradeTls`, until the handshake has succeeded. */
+  readonly isHandshaking?: boolean | undefined;
   /**
    * Who gets the events. Must be called at once; events before that are kept. Called again, the new
    * owner takes over from then on (a protocol that was told by its first bytes).

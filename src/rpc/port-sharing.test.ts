@@ -56,11 +56,12 @@ function tryText(world: RpcWorld, pieces: readonly string[]): { received: string
       seen.ended = true;
     },
   });
-  for (const piece of pieces) {
+  const send = (piece: string): void => {
     connection.write([fromLatin1(piece)]);
     world.settle();
-  }
-  return seen;
+  };
+  for (const piece of pieces) send(piece);
+  return Object.defineProperty(seen, 'send', { value: send });
 }
 
 const GET = 'GET / HTTP/1.1\r\nHost: x\r\n\r\n';
@@ -80,8 +81,20 @@ test('anything else is closed without an answer', () => {
   }
 });
 
-test('who says too little is closed after ten seconds', () => {
+test('a first request may come at any time', () => {
   const world = new RpcWorld();
+  const late = [tryText(world, []), tryText(world, ['GET / H']), tryText(world, [])];
+  world.time.advance(3_600_000);
+  for (const [i, rest] of [GET, GET.slice(7), CLIENT_PREFACE].entries()) late[i].send(rest);
+  world.time.advance(20_000);
+  assert.deepEqual(
+    late.map(({ received, ended }) => received.length > 9 && !ended),
+    [true, true, true],
+  );
+});
+
+test('a peer port closes a connection that has no request after ten seconds', () => {
+  const world = new RpcWorld({ port: { closesIdle: true } });
   const silent = tryText(world, []);
   const begun = tryText(world, ['GET / H']);
   world.time.advance(9000);
@@ -89,6 +102,21 @@ test('who says too little is closed after ten seconds', () => {
   world.time.advance(1001);
   assert.ok(silent.ended && begun.ended);
   assert.equal(world.port.connectionsCount(), 0);
+});
+
+test('a full port closes its oldest idle connection for a new one', () => {
+  const reasons = [];
+  const onDisconnect = (_address, reason) => reasons.push(reason);
+  const world = new RpcWorld({ port: { connectionsMax: 3, onDisconnect } });
+  const [woken, oldest, newest] = [[], ['GET /'], []].map((pieces) => tryText(world, pieces));
+  world.time.advance(10_001);
+  woken.send(GET);
+  assert.match(tryText(world, [GET]).received, /^HTTP/);
+  assert.deepEqual([woken.ended, oldest.ended, newest.ended], [false, true, false]);
+  newest.send('garbage\n');
+  tryText(world, [GET]);
+  assert.equal(tryText(world, [GET]).ended, true);
+  assert.deepEqual(reasons, ['no_request', 'too_many_connections']);
 });
 
 test('ports of one kind only', () => {

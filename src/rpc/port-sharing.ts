@@ -7,10 +7,12 @@
 //   anything else                      → closed without an answer; on a port for TLS alone at once,
 //                                        and it is told of
 //
-// Only the first 4096 bytes are looked at, and for ten seconds at most. A held port accepts and
-// reads nothing until it is released: etcd's clients may connect before the member is ready, and
-// wait. After `releaseHttp1`, only HTTP/2 connections wait: a gRPC client that has not received the
-// server's SETTINGS keeps its calls on other members.
+// Only the first 4096 bytes are looked at. As in Go etcd, a client may send them at any time: .NET
+// connects long before its first call. A full port closes its oldest idle connection for a new one.
+//
+// A held port accepts and reads nothing until it is released: etcd's clients may connect before the
+// member is ready, and wait. After `releaseHttp1`, only HTTP/2 connections wait: a gRPC client that
+// has not received the server's SETTINGS keeps its calls on other members.
 //
 // Handshakes cost more than anything else that a stranger can ask for: a few are begun in each
 // turn, and the others wait, so that a crowd of clients can come back without stopping the member.
@@ -18,6 +20,7 @@
 
 import { concatBytes, EMPTY_BYTES } from '../base/bytes.js';
 import { HANDSHAKES_PER_TURN_MAX, HELD_BYTES_MAX, SNIFF_TIMEOUT_MS } from '../base/limits.js';
+import { type Link, LinkedQueue } from '../base/linked-queue.js';
 import type {
   Address,
   Clock,
@@ -76,6 +79,8 @@ export interface PortOptions {
   /** A connection is also closed at once if this returns false. */
   readonly isAffordable?: () => boolean;
   readonly onDisconnect?: OnDisconnect | undefined;
+  /** Closes a connection as soon as it is idle without a first request. */
+  readonly closesIdle?: boolean | undefined;
   /** Read nothing until `release`. */
   readonly held?: boolean;
 }
@@ -121,6 +126,8 @@ class SharedPort implements Port {
   private isHeld: boolean;
   /** While HTTP/2 is held: the connections that wait, and how each continues. */
   heldHttp2: Map<Sniffer, () => void> | undefined;
+  /** The connections that are idle without a first request, oldest first. */
+  readonly idle = new LinkedQueue<Sniffer>();
   /** Connections whose protocol is not known yet. */
   private readonly sniffers = new Set<Sniffer>();
   /** Those of them that wait for their handshake. */
@@ -140,8 +147,11 @@ class SharedPort implements Port {
   accept(connection: Connection): void {
     const { isAffordable, connectionsMax, onDisconnect } = this.options;
     if (isAffordable?.() === false || this.connectionsCount() >= connectionsMax) {
-      onDisconnect?.(connection.remote, 'too_many_connections');
-      return connection.reset();
+      if (this.idle.first === undefined) {
+        onDisconnect?.(connection.remote, 'too_many_connections');
+        return connection.reset();
+      }
+      this.idle.first.dropAsSilent();
     }
     const sniffer = new Sniffer(this, connection, false);
     this.sniffers.add(sniffer);
@@ -220,6 +230,7 @@ class Sniffer implements ConnectionEvents {
   private readonly isSecure: boolean;
   private bytes: Uint8Array = EMPTY_BYTES;
   private timer: TimerHandle | undefined = undefined;
+  private idleLink: Link<Sniffer> | undefined = undefined;
   /** Its protocol is known, but not yet whether it may go on. */
   private isWaiting = false;
   private isDone = false;
@@ -231,12 +242,29 @@ class Sniffer implements ConnectionEvents {
   }
 
   begin(): void {
-    const { onDisconnect } = this.port.options;
-    this.timer = runningClock(this.port.options).after(SNIFF_TIMEOUT_MS, () => {
-      onDisconnect?.(this.peer().address, 'no_request');
-      this.drop();
-    });
+    this.startTimer();
     this.connection.start(this);
+  }
+
+  private startTimer(): void {
+    const { options, idle } = this.port;
+    this.timer = runningClock(options).after(SNIFF_TIMEOUT_MS, () => {
+      const isStuck = this.isWaiting || this.connection.isHandshaking;
+      if (isStuck || options.closesIdle) this.dropAsSilent();
+      else this.idleLink = idle.push(this);
+    });
+  }
+
+  /** A late request gets the same time for its handshake and its checks as a prompt one. */
+  private wake(): void {
+    if (!this.port.idle.has(this.idleLink)) return;
+    this.port.idle.remove(this.idleLink);
+    this.startTimer();
+  }
+
+  dropAsSilent(): void {
+    this.port.options.onDisconnect?.(this.peer().address, 'no_request');
+    this.drop();
   }
 
   onData(bytes: Uint8Array): void {
@@ -246,6 +274,7 @@ class Sniffer implements ConnectionEvents {
     const protocol = this.isWaiting ? 'more' : protocolOf(this.bytes);
     if (this.bytes.length > HELD_BYTES_MAX && this.isWaiting) this.connection.pause();
     if (protocol === 'more') return;
+    this.wake();
     const { tls } = this.port.options;
     if (this.isSecure) this.judge(protocol);
     else if (protocol === 'tls' && tls !== undefined) {
@@ -364,6 +393,7 @@ class Sniffer implements ConnectionEvents {
     if (this.isDone) return;
     this.isDone = true;
     this.timer?.cancel();
+    this.port.idle.remove(this.idleLink);
     this.port.forget(this);
   }
 }

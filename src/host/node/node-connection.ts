@@ -48,6 +48,7 @@ const WRITE_HIGH_BYTES = 262_144;
 export class NodeConnection implements Connection, Reader {
   readonly local: Address;
   readonly remote: Address;
+  isHandshaking = false;
   private readonly socket: Socket;
   private readonly ports: ConnectionPorts;
   private readonly border: Border;
@@ -220,6 +221,7 @@ export class NodeConnection implements Connection, Reader {
     const handshake = options.requireClientCertificate ? startHandshake(socket, start) : undefined;
     const secure = handshake?.socket ?? start(socket);
     const connection = new NodeConnection(secure, this.ports, unixPathOf(this.local));
+    connection.isHandshaking = true;
     if (handshake !== undefined) {
       ignoreLeftoverErrors(secure);
       // A TLSSocket outside a tls.Server requires a certificate, but accepts any.
@@ -236,6 +238,9 @@ export class NodeConnection implements Connection, Reader {
         else secure.destroy(tlsError(error));
       });
     }
+    secure.on('secure', () => {
+      connection.isHandshaking = connection.isUnverified;
+    });
     return connection;
   }
 

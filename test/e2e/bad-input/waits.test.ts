@@ -3,8 +3,13 @@
 // side.
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createConnection } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { connect } from 'node:tls';
+import { clientKeyPem, clientPem } from '../../harness/certificates.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { assertServes, newMember, startServer } from '../../harness/built-server.js';
 import type { MemberProcess } from '../../harness/member-process.js';
@@ -15,6 +20,7 @@ import {
   RawConnection,
   requestHeaders,
 } from '../../harness/protocols/raw-http2.js';
+import { startSecurely } from '../../harness/secure-server.js';
 
 const WAITING = /db file is flocked by another process, or taking too long/;
 const NOTICE_MS = 10_000;
@@ -54,7 +60,7 @@ async function lockedForLong(t: TestContext): Promise<void> {
   await assertServes(heir, 'it inherited the directory');
 }
 
-/** Slow starters: cut after ten seconds if the protocol is not known by then. */
+/** After ten seconds without a request, a peer port closes a connection. A client port still serves it. */
 async function unknownProtocol(t: TestContext): Promise<void> {
   const server = await startServer(t);
   const beginnings = [
@@ -63,7 +69,8 @@ async function unknownProtocol(t: TestContext): Promise<void> {
     PREFACE.subarray(0, 23),
     Buffer.from('GET /'),
   ];
-  const open = await Promise.all(beginnings.map(() => RawConnection.open(server.clientPort)));
+  const late = await RawConnection.open(server.clientPort);
+  const open = await Promise.all(beginnings.map(() => RawConnection.open(server.peerPort)));
   await Promise.all(open.map((each, i) => each.send(beginnings[i] ?? Buffer.alloc(0))));
   const begunH2 = await RawConnection.open(server.clientPort);
   await begunH2.send(HELLO, requestHeaders(1));
@@ -71,7 +78,35 @@ async function unknownProtocol(t: TestContext): Promise<void> {
   for (const each of open) assert.equal(each.receivedBytes, 0);
   assert.ok(!begunH2.isClosed, 'an open call may take its time');
   begunH2.close();
+  await late.send(HELLO);
+  await late.until(() => late.frames.length > 0, 'SETTINGS');
+  late.close();
   await assertServes(server, 'silent connections');
+}
+
+/** A TLS handshake must end within ten seconds. It may begin at any time, and so may the request. */
+async function lateTlsRequests(t: TestContext): Promise<void> {
+  for (const check of await Promise.all([[], ['--client-cert-auth']].map(prepare))) await check();
+
+  async function prepare(flags: string[]): Promise<() => Promise<void>> {
+    const { member } = await startSecurely(t, (folder) =>
+      flags.flatMap((flag) => [flag, `--trusted-ca-file=${folder}/ca.pem`]),
+    );
+    const address = { host: '127.0.0.1', port: member.clientPort };
+    const options = { ...address, rejectUnauthorized: false, cert: clientPem, key: clientKeyPem };
+    const secure = connect(options);
+    await once(secure, 'secureConnect');
+    const socket = createConnection(address);
+    const stalled = await RawConnection.open(member.clientPort);
+    await stalled.send(Buffer.from([0x16, 3, 1, 2, 0]));
+    return async () => {
+      await stalled.untilClosed('a handshake that does not continue');
+      for (const late of [secure, connect({ ...options, socket })]) {
+        late.write('GET /version HTTP/1.0\r\n\r\n');
+        assert.match(await text(late), /etcdserver/);
+      }
+    };
+  }
 }
 
 /** A client that answers no ping and ends no call holds up a stop by the grace, and no longer. */
@@ -119,10 +154,11 @@ async function keepalive(t: TestContext): Promise<void> {
   await assertServes(server, 'a PING without an answer');
 }
 
-test('what takes its time', { concurrency: 4 }, async (t) => {
+test('what takes its time', { concurrency: 5 }, async (t) => {
   await Promise.all([
     t.test('a locked directory', lockedForLong),
     t.test('connections that do not say what they speak', unknownProtocol),
+    t.test('late requests over TLS', lateTlsRequests),
     t.test('a silent client at a stop', silentClient),
     t.test('streams over the limit, and a PING without an answer', keepalive),
   ]);
