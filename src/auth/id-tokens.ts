@@ -4,7 +4,10 @@
 import { decodeBase64 } from '../base/base64.js';
 import { fromUtf8 } from '../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError } from '../base/errors.js';
+import { REQUESTS_HELD_BYTES_MAX } from '../base/limits.js';
+import { LinkedQueue } from '../base/linked-queue.js';
 import type { Logger } from '../base/log.js';
+import { RecentMap } from '../base/recent-map.js';
 import type { Clock, IdTokenResult, IdTokenRules, VerifyIdToken } from '../host/host.js';
 import { jsonTime } from '../wire/http-text.js';
 import { RejectionLog } from './rejection-log.js';
@@ -26,8 +29,14 @@ interface Verified {
 
 type Done = (error: EtcdError | undefined) => void;
 
-const CACHED_MAX = 10_000;
-const WAITING_MAX = 4096;
+/** Further tokens wait for the host. A token of an unknown key can take it a second or more. */
+const VERIFICATIONS_MAX = 4096;
+/** The parts of the budget for requests that waiting calls may take, and one generation of the cache. */
+const WAITING_PART = 1 / 2;
+const CACHE_PART = 1 / 4;
+/** Without the token. */
+const CALL_BYTES = 2048;
+const CACHE_ENTRY_BYTES = 400;
 const TOKEN_CHARS_MAX = 16_384;
 /** A cached token is verified again after this time, because its key may have been withdrawn. */
 const RECHECK_US = 60_000_000;
@@ -41,11 +50,25 @@ export class IdTokens {
   readonly rejections: RejectionLog;
   private readonly clock: Clock;
   private readonly verifyOnHost: VerifyIdToken;
-  private readonly cache = new Map<string, Verified>();
+  private readonly cache: RecentMap<Verified>;
   private readonly waiting = new Map<string, Done[]>();
-  private waitingCount = 0;
+  private readonly waitingBytesMax: number;
+  private waitingBytes = 0;
+  /** The waiting tokens that the host does not have yet. */
+  private readonly queued = new LinkedQueue<string>();
+  private verifications = 0;
+  private sweepUs = 0;
 
-  constructor(options: OidcOptions, clock: Clock, log: Logger, verify: VerifyIdToken) {
+  constructor(
+    options: OidcOptions,
+    clock: Clock,
+    log: Logger,
+    verify: VerifyIdToken,
+    heldRequestsBytes = REQUESTS_HELD_BYTES_MAX,
+  ) {
+    const cacheBytes = heldRequestsBytes * CACHE_PART;
+    this.cache = new RecentMap(cacheBytes, (token) => token.length + CACHE_ENTRY_BYTES);
+    this.waitingBytesMax = heldRequestsBytes * WAITING_PART;
     this.options = options;
     this.clock = clock;
     this.rejections = new RejectionLog(clock, log);
@@ -60,7 +83,7 @@ export class IdTokens {
   }
 
   isCached(token: string): boolean {
-    return this.cache.has(token);
+    return this.cache.get(token) !== undefined;
   }
 
   /** Whether this token claims the configured issuer and has no recent result. */
@@ -109,20 +132,35 @@ export class IdTokens {
 
   /** Passes an error only if it could not be decided whether the token is valid. */
   verify(token: string, done: Done): void {
-    if (this.waitingCount >= WAITING_MAX) {
-      // A flood of unknown tokens must not lock out the verified ones.
-      const isKnown = this.cache.has(token);
-      if (!isKnown) this.rejections.add('too many tokens are waiting for verification');
-      done(isKnown ? undefined : Errors.tooManyRequests);
+    const isKnown = this.isCached(token);
+    const isFull = this.waitingBytes >= this.waitingBytesMax;
+    // A flood of unknown tokens must neither lock out the verified ones, nor delay them.
+    if (isKnown && (isFull || this.verifications === VERIFICATIONS_MAX)) {
+      done(undefined);
       return;
     }
-    this.waitingCount++;
+    if (isFull) {
+      this.rejections.add('too many tokens are waiting for verification');
+      done(Errors.tooManyRequests);
+      return;
+    }
+    this.waitingBytes += token.length + CALL_BYTES;
     const waiting = this.waiting.get(token) ?? [];
     if (waiting.push(done) > 1) return;
     this.waiting.set(token, waiting);
+    if (this.verifications === VERIFICATIONS_MAX) this.queued.push(token);
+    else this.startVerification(token);
+  }
+
+  private startVerification(token: string): void {
+    this.verifications++;
     this.verifyOnHost(token, (result) => {
+      const waiting = this.waiting.get(token) ?? [];
       this.waiting.delete(token);
-      this.waitingCount -= waiting.length;
+      this.waitingBytes -= waiting.length * (token.length + CALL_BYTES);
+      this.verifications--;
+      const nextToken = this.queued.shift();
+      if (nextToken !== undefined) this.startVerification(nextToken);
       const error = this.store(token, result);
       const isAboutTime = result.kind === 'invalid' && result.isAboutTime;
       if (error !== undefined) this.rejections.add(error, undefined, { isAboutTime });
@@ -141,8 +179,7 @@ export class IdTokens {
       return `the "${usernameClaim}" claim is missing or not a string`;
     if (usernameClaim === 'email' && String(claims.email_verified ?? true) !== 'true')
       return 'the email address is not verified';
-    const [oldest] = this.cache.keys();
-    if (this.cache.size >= CACHED_MAX) this.cache.delete(oldest);
+    this.sweep();
     this.cache.set(token, {
       username: usernamePrefix + name,
       expiresUs: Number(claims.exp) * 1_000_000,
@@ -150,6 +187,15 @@ export class IdTokens {
       isWithdrawn: result.isWithdrawn,
     });
     return undefined;
+  }
+
+  /** Tokens are replaced all the time. One that has just expired stays, so that the log can say so. */
+  private sweep(): void {
+    const nowUs = this.clock.monotonicUs();
+    if (nowUs < this.sweepUs) return;
+    this.sweepUs = nowUs + RECHECK_US;
+    const expiredUs = this.clock.wallUs() - RECHECK_US;
+    this.cache.deleteWhere(({ expiresUs }) => expiresUs < expiredUs);
   }
 }
 

@@ -97,9 +97,7 @@ export class PasswordOrder<Work> {
 
   /** Returns each request once that is first in a ready source, without removing it. */
   takeCandidate(): Waiting<Work> | undefined {
-    const source = this.candidates.first;
-    this.candidates.remove(source?.candidateLink);
-    return source?.requests.first;
+    return this.candidates.shift()?.requests.first;
   }
 
   rotate(): void {

@@ -32,11 +32,13 @@ export function createTokens(
   log: Logger,
   options: TokenOptions,
   oidc?: OidcOptions,
+  heldRequestsBytes?: number,
 ): Tokens | string {
   const tokens = ownTokens(host, log, options);
   if (typeof tokens === 'string' || oidc === undefined) return tokens;
   if (host.logins === undefined) return 'this host cannot verify OIDC tokens';
-  tokens.idTokens = new IdTokens(oidc, host.clock, log, host.logins.idTokenVerifier(oidc));
+  const verify = host.logins.idTokenVerifier(oidc);
+  tokens.idTokens = new IdTokens(oidc, host.clock, log, verify, heldRequestsBytes);
   return tokens;
 }
 

@@ -395,8 +395,6 @@ export const PROXY_ANSWERS_BYTES_MAX = 64 * 1_048_576;
 export const PROXY_ANSWER_AGE_MS = 1000;
 /** Callers whose metadata the gRPC proxy keeps at hand; an entry is a token and its fields. */
 export const PROXY_CALLERS_KNOWN_MAX = 1024;
-/** Unfinished SASL exchanges that a member or a proxy remembers. */
-export const SASL_SESSIONS_MAX = 10_000;
 /** The gRPC proxy repeats a question about progress that a member may not have answered. */
 export const PROXY_PROGRESS_AGAIN_MS = 500;
 /** So long the gateway waits for an endpoint before it asks the next one as well. */

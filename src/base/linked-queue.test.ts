@@ -15,7 +15,7 @@ test('any item can be removed, also twice', () => {
     queue.push('d');
     assert.equal(queue.toArray().join(''), 'abcd'.replace(removed, ''));
     for (const link of Object.values(links).reverse()) queue.remove(link);
-    assert.deepEqual([queue.first, queue.toArray()], ['d', ['d']]);
+    assert.deepEqual([queue.first, queue.shift(), queue.shift()], ['d', 'd', undefined]);
   }
 });
 

@@ -23,6 +23,12 @@ export class LinkedQueue<Item> {
     return link;
   }
 
+  shift(): Item | undefined {
+    const { head } = this;
+    this.remove(head);
+    return head?.item;
+  }
+
   /** Does nothing if the link was removed before. It must come from this queue. */
   remove(link: Link<Item> | undefined): void {
     if (link === undefined || !this.has(link)) return;

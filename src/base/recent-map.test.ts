@@ -17,6 +17,13 @@ test('the oldest entries are forgotten, and setting an entry renews it', () => {
   assert.equal(keysOf(map), 'd');
 });
 
+test('deleteWhere covers both generations', () => {
+  const map = new RecentMap(2);
+  for (const [i, key] of [...'abcd'].entries()) map.set(key, i);
+  map.deleteWhere((value) => value % 2 === 1);
+  assert.equal(keysOf(map), 'ac');
+});
+
 test('a deleted or replaced entry returns its weight', () => {
   const map = new RecentMap(10, (_key, weight) => weight);
   map.set('a', 10);

@@ -37,4 +37,10 @@ export class RecentMap<Value> {
     this.newer.delete(key);
     this.older.delete(key);
   }
+
+  /** Visits all entries. */
+  deleteWhere(isUseless: (value: Value) => boolean): void {
+    for (const generation of [this.older, this.newer])
+      for (const [key, value] of generation) if (isUseless(value)) this.delete(key);
+  }
 }

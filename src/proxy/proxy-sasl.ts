@@ -7,7 +7,7 @@
 import { registerUnary } from '../api/grpc/answers.js';
 import { EMPTY_BYTES } from '../base/bytes.js';
 import { Code } from '../base/errors.js';
-import { SASL_SESSIONS_MAX } from '../base/limits.js';
+import { RecentMap } from '../base/recent-map.js';
 import { decodeFor } from '../client/calls/call-port.js';
 import type { Connection } from '../client/transport/connection.js';
 import type { GrpcChannel } from '../rpc/grpc/grpc-channel.js';
@@ -21,12 +21,14 @@ import { saslMethods } from '../wire/gen/methods.js';
 import { answerWith, type Upstream } from './upstream.js';
 
 const { mechanisms: MECHANISMS, step: STEP } = saslMethods;
+/** An entry takes about 100 bytes. The second step of a forgotten one may reach another member. */
+const SESSIONS_KEPT = 100_000;
 
 export class ProxySasl {
   private readonly connection: Connection;
   private readonly upstream: Upstream;
-  /** The exchanges that wait for a response to a challenge, by session ID, oldest first. */
-  private readonly sessions = new Map<string, GrpcChannel>();
+  /** The exchanges that wait for a response to a challenge, by session ID. */
+  private readonly sessions = new RecentMap<GrpcChannel>(SESSIONS_KEPT);
 
   constructor(connection: Connection, upstream: Upstream) {
     this.connection = connection;
@@ -78,16 +80,10 @@ export class ProxySasl {
     const options = this.upstream.optionsOf(call);
     const pending = channel.unary(STEP.path, STEP.encode(request), options, (status, bytes) => {
       decodeFor(STEP.decode, bytes, (_status, response) => {
-        if (response?.session) this.remember(response.session, channel);
+        if (response?.session) this.sessions.set(response.session, channel);
       });
       answerWith(call, status, bytes);
     });
     call.onCancel(() => pending.cancel());
-  }
-
-  private remember(session: string, channel: GrpcChannel): void {
-    const [oldest] = this.sessions.keys();
-    if (this.sessions.size >= SASL_SESSIONS_MAX) this.sessions.delete(oldest);
-    this.sessions.set(session, channel);
   }
 }

@@ -6,7 +6,7 @@
 import { decoyParameters, verifierOf } from '../../auth/scram-verifier.js';
 import { fromUtf8, utf8 } from '../../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError, isEtcdError } from '../../base/errors.js';
-import { SASL_SESSIONS_MAX } from '../../base/limits.js';
+import { RecentMap } from '../../base/recent-map.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import type { LoginRequest } from '../../server/requests/authentication.js';
 import type { Answer } from '../../server/state/applied.js';
@@ -37,10 +37,20 @@ export type LoginClaim = Pick<LoginRequest, 'name' | 'password' | 'isProven'>;
 export type LogIn = (call: ServerCall, claim: LoginClaim, done: Answer) => void;
 type Step = (call: ServerCall, message: string) => void;
 
+interface Session {
+  readonly next: Step;
+  readonly endUs: number;
+  readonly sizeBytes: number;
+}
+
 const MESSAGE_BYTES_MAX = 20_000;
 /** A session retains the first SCRAM message. */
 const CLIENT_FIRST_CHARS_MAX = 2048;
 const SESSION_US = 60_000_000;
+/** Without the first request, which a session retains about twice. */
+const SESSION_BYTES = 1024;
+/** The part of the budget for requests that one generation of sessions may take. */
+const SESSIONS_PART = 1 / 4;
 const NO_SESSION = etcdError(
   Code.unavailable,
   'etcdserver: unknown or expired SASL session; start again and send both steps to one member',
@@ -57,12 +67,15 @@ function malformed(expected: string): EtcdError {
 export class SaslService {
   private readonly server: MemberView;
   private readonly logIn: LogIn;
-  private readonly sessions = new Map<string, { next: Step; endUs: number }>();
+  private readonly sessions: RecentMap<Session>;
+  private sweepUs = 0;
   private localSecret: string | undefined;
 
   constructor(server: MemberView, logIn: LogIn) {
     this.server = server;
     this.logIn = logIn;
+    const capacityBytes = server.options.heldRequestsBytes * SESSIONS_PART;
+    this.sessions = new RecentMap(capacityBytes, (_id, { sizeBytes }) => sizeBytes);
   }
 
   handlers(): Handlers<'Sasl'> {
@@ -188,12 +201,14 @@ export class SaslService {
 
   private challenge(call: ServerCall, message: string, next: Step): void {
     const { clock, crypto } = this.server.host;
-    for (const [id, { endUs }] of this.sessions) {
-      if (endUs > clock.monotonicUs() && this.sessions.size < SASL_SESSIONS_MAX) break;
-      this.sessions.delete(id);
+    const nowUs = clock.monotonicUs();
+    if (nowUs >= this.sweepUs) {
+      this.sweepUs = nowUs + SESSION_US;
+      this.sessions.deleteWhere(({ endUs }) => endUs <= nowUs);
     }
     const session = newNonce(crypto);
-    this.sessions.set(session, { next, endUs: clock.monotonicUs() + SESSION_US });
+    const sizeBytes = SESSION_BYTES + 2 * (call.origin?.request?.length ?? 0);
+    this.sessions.set(session, { next, endUs: nowUs + SESSION_US, sizeBytes });
     this.step(call, { session, data: utf8(message) });
   }
 

@@ -136,7 +136,8 @@ class Boot {
     this.options = options;
     this.done = done;
     const { dataDir, walDir, tokens } = options.member;
-    this.tokens = createTokens(options.host, options.log, tokens, options.member.oidc);
+    const { oidc, heldRequestsBytes } = options.member;
+    this.tokens = createTokens(options.host, options.log, tokens, oidc, heldRequestsBytes);
     this.paths = dataDirPaths({ dataDir, walDir: walDir ?? '' });
   }
 
