@@ -307,6 +307,43 @@ test('a flood beyond the memory share loses its own newest logins', () => {
   );
 });
 
+test('logins that fit are not refused, and each burst gets its own second', () => {
+  const world = new World(100 * CALL_BYTES);
+  const logins = [...world.backlog(101), ...world.backlog(16, { from: 'b', password: 'y' })];
+  world.time.advance(1010);
+  assert.equal(countOf(logins, Errors.tooManyRequests), 0, 'the excess was gone after a second');
+  const refusalAfter = (idleMs) => {
+    world.time.advance(idleMs);
+    const large = { requestBytes: 200 * CALL_BYTES, hash: undefined };
+    world.backlog(20, { password: `${idleMs}`, from: 'c' });
+    return world.login('ann', 'x', { ...large, from: 'c' }).ms;
+  };
+  assert.deepEqual(
+    [refusalAfter(20_000), refusalAfter(9000), refusalAfter(10_000)],
+    [1000, 0, 1000],
+  );
+});
+
+test('a new password is charged, and fails if its verifier cannot be derived', () => {
+  const world = new World();
+  const account = { workUnits: 0 };
+  const suffixOf = (_password, done) => done(undefined);
+  const queue = new PasswordQueue({
+    host: world.host,
+    bcryptCost: 10,
+    waitingBytesMax: 1e9,
+    suffixOf,
+  });
+  const { answer } = world.after((done) => queue.hash({ ...SENDER, password: 'x', account }, done));
+  assert.deepEqual([answer, account.workUnits], [Errors.tooManyRequests, bcryptUnits(10)]);
+});
+
+test('a password that has been right is no longer remembered as wrong', () => {
+  const world = new World();
+  for (const hash of [undefined, world.hash]) world.login('ann', 'right', { hash });
+  assert.equal(world.login('ann', 'right', { hash: undefined }).ms, HASH_MS);
+});
+
 test('a host with many users cannot take the memory share of a host with one', () => {
   const world = new World(100 * CALL_BYTES);
   for (let i = 0; i < 9; i++) world.login('ann', `wrong${i}`, { from: 'b' });

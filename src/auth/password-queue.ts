@@ -13,7 +13,7 @@
 import { latin1, utf8 } from '../base/bytes.js';
 import { bcryptUnits, type CostAccount, charge } from '../base/cost.js';
 import { type EtcdError, Errors } from '../base/errors.js';
-import type { Host, TimerHandle } from '../host/host.js';
+import type { Host } from '../host/host.js';
 import { PasswordOrder, type Waiting } from './password-order.js';
 import {
   type Comparison,
@@ -61,7 +61,6 @@ interface LoginWork extends Comparison {
   readonly proof: boolean | undefined;
   readonly account: CostAccount | undefined;
   done: ((isRight: boolean | EtcdError) => void) | undefined;
-  delay: TimerHandle | undefined;
 }
 
 interface HashWork {
@@ -123,9 +122,7 @@ export class PasswordQueue {
     const hasHash = proof === undefined && field.length >= HASH_CHARS;
     const hash = hasHash ? field.slice(0, HASH_CHARS) : this.decoyHash;
     const key = `${from} ${latin1(utf8(name).slice(0, NAME_BYTES_MAX))}`;
-    const delay = undefined;
-    const work: Work = { kind: 'login', name, password, hash, proof, account, done, delay };
-    return this.enqueue(work, login, key);
+    return this.enqueue({ kind: 'login', name, password, hash, proof, account, done }, login, key);
   }
 
   private enqueue(work: Work, { from, requestBytes }: Sender, key: string): { cancel(): void } {
@@ -134,7 +131,6 @@ export class PasswordQueue {
     return {
       cancel: () => {
         work.done = undefined;
-        if (work.kind === 'login') work.delay?.cancel();
         this.order.remove(request);
       },
     };
@@ -203,7 +199,7 @@ export class PasswordQueue {
 
   private rejectRepetition(request: Waiting<Work>, login: LoginWork): void {
     this.order.remove(request);
-    login.delay = this.options.host.timers.after(REPETITION_DELAY_MS, () => login.done?.(false));
+    this.options.host.timers.after(REPETITION_DELAY_MS, () => login.done?.(false));
   }
 
   // ---- bcrypt
