@@ -388,3 +388,18 @@ test('of a crowd of handshakes a few are begun in each turn', () => {
   assert.deepEqual(begun, [most, most, most, 1]);
   assert.equal(connected, 3 * most + 1);
 });
+
+test('a late request is no longer idle, and its certificate check gets ten seconds', () => {
+  const tls = { ...tlsOf({ requireClientCertificate: false }), judge: () => undefined };
+  const world = new RpcWorld({ port: { tls, connectionsMax: 1 } });
+  const late = new RawHttp2(
+    world.connect({ serverName: 'x', skipVerification: true, alpn: ['h2'] }),
+  );
+  world.time.advance(60_000);
+  late.open();
+  world.time.advance(9000);
+  assert.equal(tryText(world, [GET]).ended, true, 'the port is full');
+  assert.equal(world.port.connectionsCount(), 1);
+  world.time.advance(1001);
+  assert.equal(world.port.connectionsCount(), 0);
+});
