@@ -15,6 +15,7 @@ import type { ServerCall } from '../../rpc/server-call.js';
 import { keysRefusal, leaseRefusal } from '../../server/state/access.js';
 import { LEASE_COST_BYTES } from '../../server/state/quota.js';
 import type { LeaseView } from '../../server/leases/lease-of-leader.js';
+import type { LeaseAnswer } from '../../server/leases/lease-requests.js';
 import {
   encodeLeaseGrantRequest,
   encodeLeaseGrantResponse,
@@ -46,7 +47,7 @@ import { runningClock } from '../../host/running-clock.js';
 const SHORT_BYTES = 100;
 const STATUS_BYTES_MAX = 13;
 /** A follower lists this many keys from its own state, because it would hold the leader's list whole. */
-const OWN_KEYS_MIN = 1024;
+const OWN_KEYS_MIN = 128;
 
 export function leaseHandlers(server: LeaseServer): Handlers<'Lease'> {
   const keepAlives = new KeepAliveStreams(server);
@@ -140,7 +141,7 @@ function timeToLive(
     }
     const asked = { id, isRenewal: false, isFromPeer: false, wantsKeys: keys && !listsOwnKeys };
     let listing: Pending | undefined;
-    const question = server.leases.ask(asked, (lease) => {
+    const onLease: LeaseAnswer = (lease) => {
       if (isEtcdError(lease)) {
         call.fail(lease);
         return;
@@ -164,9 +165,12 @@ function timeToLive(
       const tail = call.sendsTail ? tailOptions(call) : undefined;
       const options = { prefix: call.space?.prefix, inspect, tail };
       if (!keys || listed === undefined) respond([]);
-      else if (listed.keysCount > PART_ITEMS && !call.reserve('read')) call.whenRoom(begin);
-      else listing = encodeLeaseKeys(server, listed, options, respond);
-    });
+      else if (listed.keysCount <= PART_ITEMS || call.reserve('read'))
+        listing = encodeLeaseKeys(server, listed, options, respond);
+      // A response of the leader is kept during the wait only if it has no keys.
+      else call.whenRoom(listsOwnKeys ? () => onLease(lease) : begin);
+    };
+    const question = server.leases.ask(asked, onLease);
     call.onCancel(() => {
       question.cancel();
       listing?.cancel();

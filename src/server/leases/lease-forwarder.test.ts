@@ -74,8 +74,8 @@ test('without batches, connections double while a queue persists, and then shrin
   assert.equal(tick(), 6);
 });
 
-test('other requests are not batched, and long key lists keep to four connections', () => {
-  assert.deepEqual([start(100, 'ttl').tick(5), start(100, 'manyKeys').tick(5)], [8, 4]);
+test('other requests are not batched', () => {
+  assert.deepEqual([start(100, 'ttl').tick(5), start(100, 'keys').tick(5)], [8, 8]);
 });
 
 test('a canceled request keeps its connection, and is neither answered nor repeated', () => {

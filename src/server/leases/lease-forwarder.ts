@@ -78,8 +78,7 @@ export class LeaseForwarder {
   }
 
   private resize(nowUs: number): void {
-    // For long lists of keys, more connections would only take more memory.
-    if (this.takesBatches || this.kind === 'manyKeys') this.connectionsMax = CONNECTIONS_MIN;
+    if (this.takesBatches) this.connectionsMax = CONNECTIONS_MIN;
     else if (this.queue.size === 0)
       this.connectionsMax = Math.max(CONNECTIONS_MIN, this.connectionsMax - 1);
     else if (nowUs >= this.growsAtUs) {

@@ -25,7 +25,7 @@ export interface LeaseView {
   secondsLeft(nowUs: number): number;
 }
 
-export type ForwardedKind = 'renewal' | 'ttl' | 'fewKeys' | 'manyKeys';
+export type ForwardedKind = 'renewal' | 'ttl' | 'keys';
 
 /** 'unknown': there is no such lease. Undefined: the leader has not decided. */
 type Result = LeaseView | 'unknown' | undefined;
@@ -44,9 +44,7 @@ export function questionFor(
   ids: readonly LeaseId[],
 ): Omit<PeerQuestion, 'url' | 'timeoutMs'> {
   const [id] = ids;
-  // A long list of keys takes seconds, and a repeated request would start it again.
-  const staleness = kind === 'manyKeys' ? {} : { staleAfterMs: STALE_CONNECTION_MS };
-  const common = { method: 'POST', ...staleness } as const;
+  const common = { method: 'POST', staleAfterMs: STALE_CONNECTION_MS } as const;
   if (kind === 'renewal') {
     const headers = [CONTENT_TYPE, [BATCH_IDS_HEADER, encodeIds(ids)]] as const;
     return { ...common, path: '/leases', headers, body: encodeLeaseKeepAliveRequest({ id }) };

@@ -30,9 +30,6 @@ const NOT_PRIMARY = etcdError(Code.unknown, 'not a primary lessor');
 /** The response to a batched renewal, which must not hold up the others until the revocation. */
 export const EXPIRING = etcdError(Code.unavailable, 'the lease is about to be revoked');
 
-/** Shorter lists may use many connections: some clients request the keys with every TTL. */
-const MANY_KEYS_MIN = 128;
-
 /** undefined: there is no such lease. */
 export type LeaseAnswer = (answer: LeaseView | undefined | EtcdError) => void;
 
@@ -126,8 +123,7 @@ export class LeaseRequests {
     this.forwarders = {
       renewal: new LeaseForwarder(ports, 'renewal'),
       ttl: new LeaseForwarder(ports, 'ttl'),
-      fewKeys: new LeaseForwarder(ports, 'fewKeys'),
-      manyKeys: new LeaseForwarder(ports, 'manyKeys'),
+      keys: new LeaseForwarder(ports, 'keys'),
     };
   }
 
@@ -226,12 +222,9 @@ export class LeaseRequests {
     question.atLeader = this.forwarders[kind].forward(id, (lease) => question.finish(lease));
   }
 
-  /** This member's copy of the lease predicts the size of the leader's response. */
-  private kindOf({ id, isRenewal, wantsKeys }: Question): ForwardedKind {
+  private kindOf({ isRenewal, wantsKeys }: Question): ForwardedKind {
     if (isRenewal) return 'renewal';
-    if (!wantsKeys) return 'ttl';
-    const keysCount = this.ports.lessor().find(id)?.keysCount ?? 0;
-    return keysCount < MANY_KEYS_MIN ? 'fewKeys' : 'manyKeys';
+    return wantsKeys ? 'keys' : 'ttl';
   }
 
   private afterApply(question: Question): void {

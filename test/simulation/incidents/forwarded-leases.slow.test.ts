@@ -159,26 +159,46 @@ test('the leader lists the keys of a lease in slices, as of one revision', (t) =
     );
   }));
 
-for (const [keysCount, requestsCount, dialsMax] of [
-  [1, 500, 256],
-  // Four at a time, from a pool that other peer requests share.
-  [128, 50, 6],
+for (const [keysCount, isForwarded] of [
+  [127, true],
+  [128, false],
 ]) {
-  test(`${requestsCount} lists of ${keysCount} keys succeed at a round trip of 100 ms`, (t) =>
+  test(`500 lists of ${keysCount} keys succeed at a round trip of 100 ms`, (t) =>
     throughFollower(async (cluster, client) => {
       const lease = await client.grantLease(600);
       const names = Array.from({ length: keysCount }, (_, i) => `k${1000 + i}`);
       await client.kv.txn({ then: names.map((key) => put(key, '', { lease })) });
       for (const member of cluster.members) shapeLinks(cluster, member, { delayUs: 50_000 });
       const { mock } = t.mock.method(Http1Exchange.prototype, 'readBody');
+      const asked = t.mock.method(LeaseRequests.prototype, 'ask').mock;
       const startMs = cluster.nowMs;
-      await times(requestsCount, async () => {
+      await times(500, async () => {
         const { keys } = await client.rpc.lease.leaseTimeToLive({ id: lease.id, keys: true });
         assert.deepEqual(keys, names);
       });
       assert.ok(cluster.nowMs - startMs < 4000, `${cluster.nowMs - startMs} ms`);
       const lists = mock.calls.filter((call) => call.this.path === '/leases/internal');
       const dials = new Set(lists.map((call) => call.this.peer.address.port)).size;
-      assert.ok(dials <= dialsMax, `${dials} connections`);
+      assert.ok(dials <= 256, `${dials} connections`);
+      // The follower holds each list of the leader whole.
+      const own = asked.calls.map((call) => call.arguments[0]).filter((one) => !one.isFromPeer);
+      assert.ok(own.every(({ wantsKeys }) => wantsKeys === isForwarded));
     }));
 }
+
+test('a long list that waits for others is not requested from the leader again', (t) =>
+  throughFollower(async (cluster, client) => {
+    const lease = await client.grantLease(600);
+    const names = Array.from({ length: 1280 }, (_, i) => `k${String(i).padStart(300, '0')}`);
+    for (let at = 0; at < names.length; at += 128)
+      await client.kv.txn({
+        then: names.slice(at, at + 128).map((key) => put(key, '', { lease })),
+      });
+    for (const member of cluster.members) shapeLinks(cluster, member, { delayUs: 50_000 });
+    const { mock } = t.mock.method(Http1Exchange.prototype, 'readBody');
+    await times(100, async () => {
+      const { keys } = await client.rpc.lease.leaseTimeToLive({ id: lease.id, keys: true });
+      assert.deepEqual(keys, names);
+    });
+    assert.equal(mock.calls.filter((call) => call.this.path === '/leases/internal').length, 100);
+  }));
