@@ -382,8 +382,8 @@ export const PROXY_REQUEST_BYTES_MAX = 4 * 1_048_576;
 /** When it stops, calls may finish for so long. */
 export const PROXY_STOP_MS = 5000;
 /**
- * Renewals of leases that wait for an answer on one stream, of a client and to the cluster: a
- * member makes one after the other.
+ * Unanswered renewals on one stream to the cluster, where Go etcd makes one after the other. A
+ * client's stream may have as many while the proxy is busy.
  */
 export const PROXY_RENEWALS_PER_STREAM_MAX = 32;
 /**

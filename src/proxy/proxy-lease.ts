@@ -42,7 +42,7 @@ class KeepAlive implements CallEvents, RenewalWaiter {
     const { id } = decodeLeaseKeepAliveRequest(message);
     this.underWay += 1;
     this.renewals.renew(this.caller, id, this);
-    if (this.underWay >= PROXY_RENEWALS_PER_STREAM_MAX) this.call.pause();
+    if (this.isFull()) this.call.pause();
   }
 
   onHalfClose(): void {
@@ -62,7 +62,12 @@ class KeepAlive implements CallEvents, RenewalWaiter {
   }
 
   private goOn(): void {
-    if (this.underWay < PROXY_RENEWALS_PER_STREAM_MAX) this.call.resume();
+    if (!this.isFull()) this.call.resume();
+  }
+
+  /** clientv3 renews all its leases on one stream, and may need thousands for each round trip. */
+  private isFull(): boolean {
+    return this.renewals.isBusy && this.underWay >= PROXY_RENEWALS_PER_STREAM_MAX;
   }
 
   onRefused({ code, message }: GrpcStatus): void {

@@ -19,6 +19,9 @@ import { HAS_LEADER, type Metadata } from './caller-metadata.js';
 /** The proxy resends unanswered renewals to the next member after this time, doubled per round. */
 const PROXY_RENEWAL_RESEND_MS = 400;
 
+/** With this many unanswered renewals, the proxy holds back each stream that has many. */
+const BUSY_RENEWALS_MIN = 4096;
+
 const PATH = '/etcdserverpb.Lease/LeaseKeepAlive';
 
 /** Who waits for an answer; after a refusal it is gone. */
@@ -43,12 +46,18 @@ export class Renewals {
   private readonly underWay = new Map<string, Renewal>();
   /** By who asks: rights are the server's to judge. */
   private readonly lines = new Map<string, RenewalLine[]>();
+  private waitersCount = 0;
 
   constructor(port: CallPort) {
     this.port = port;
   }
 
+  get isBusy(): boolean {
+    return this.waitersCount >= BUSY_RENEWALS_MIN;
+  }
+
   renew(caller: Metadata | undefined, id: LeaseId, waiter: RenewalWaiter): void {
+    this.waitersCount++;
     const who = caller?.flat().join('\n') ?? '';
     const name = `${who}\n${id}`;
     const known = this.underWay.get(name);
@@ -63,7 +72,8 @@ export class Renewals {
   }
 
   /** It is answered, or nobody waits for it any more. */
-  forget({ name }: Renewal): void {
+  forget({ name, waiters }: Renewal): void {
+    this.waitersCount -= waiters.length;
     this.underWay.delete(name);
   }
 
