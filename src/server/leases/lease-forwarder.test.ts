@@ -62,6 +62,15 @@ test('a leader that takes batches gets four connections', () => {
   assert.equal(tick(50), 5);
 });
 
+test('the connections shrink to four when the leader starts to take batches', () => {
+  const { sent, tick } = start(10_000);
+  assert.equal(tick(5), 8);
+  sent.shift().respond(batchOf(5));
+  tick();
+  for (const call of sent.splice(0)) call.respond(batchOf(5));
+  assert.equal(sent.length, 4);
+});
+
 test('without batches, connections double while a queue persists, and then shrink', () => {
   const { sent, tick, add } = start(2000);
   sent.shift().respond(UNKNOWN);

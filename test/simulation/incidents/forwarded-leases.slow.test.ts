@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { ClientCluster } from '../../../src/sim/client-cluster.js';
 import { put } from '../../../src/client/client.js';
 import { KeyIndex } from '../../../src/mvcc/index/key-index.js';
+import { AnswerGate } from '../../../src/rpc/answer-gate.js';
 import { Http1Exchange } from '../../../src/rpc/http/http1-exchange.js';
 import { LeaseKeeper } from '../../../src/server/leases/lease-keeper.js';
 import { LeaseRequests } from '../../../src/server/leases/lease-requests.js';
@@ -202,3 +203,27 @@ test('a long list that waits for others is not requested from the leader again',
     });
     assert.equal(mock.calls.filter((call) => call.this.path === '/leases/internal').length, 100);
   }));
+
+for (const keysCount of [65, 128]) {
+  test(`a list of ${keysCount} keys that waits for others sees a revocation`, (t) =>
+    throughFollower(async (cluster, client) => {
+      const [long, short] = await times(2, () => client.grantLease(600));
+      const attach = (lease, length) =>
+        client.kv.txn({
+          then: Array.from({ length }, (_, i) => put(`${length}/${i}`, '', { lease })),
+        });
+      await attach(long, keysCount);
+      await attach(short, 64);
+      const list = ({ id }) => client.rpc.lease.leaseTimeToLive({ id, keys: true });
+      const { mock } = t.mock.method(AnswerGate.prototype, 'hasPlace', () => false);
+      const waiting = list(long);
+      await cluster.sleep(500);
+      assert.equal((await list(short)).keys.length, 64);
+      await client.rpc.lease.leaseRevoke({ id: long.id });
+      const gate = mock.calls[0].this;
+      mock.restore();
+      gate.goOn();
+      const { ttl, keys } = await waiting;
+      assert.deepEqual([ttl, keys], [-1, []]);
+    }));
+}
