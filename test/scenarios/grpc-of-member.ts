@@ -27,6 +27,8 @@ export class GrpcOfMember {
   commonName: string | undefined;
   private readonly member: MemberOnVirtualTime;
   private readonly grpc: GrpcServer;
+  /** Calls without a certificate share one connection. */
+  private readonly peer = { ...PEER };
 
   constructor(member: MemberOnVirtualTime) {
     const methods = new GrpcMethods();
@@ -50,7 +52,7 @@ export class GrpcOfMember {
     const { commonName } = this;
     const certificate =
       commonName === undefined ? undefined : { commonName, subjectAlternativeNames: [], chain: [] };
-    const peer = { ...PEER, certificate };
+    const peer = certificate === undefined ? this.peer : { ...PEER, certificate };
     const options = { peer, authority: '', metadata: Object.entries(metadata) };
     const call = callLocally(this.grpc, `/${path}`, options, {
       onMessage: (message) => messages.push(message),

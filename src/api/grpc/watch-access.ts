@@ -17,7 +17,7 @@ import { denialStatus } from './watch-messages.js';
 /** Outlasts a script that revokes a permission and grants it again. */
 const PAUSE_MS_MAX = 10_000;
 /** Only after this code does clientv3 log in again and resume its watchers. */
-const LOGIN_NEEDED = etcdError(
+export const LOGIN_NEEDED = etcdError(
   Code.unavailable,
   'etcdserver: the credentials of this watch stream are no longer valid; log in and open it again',
 );

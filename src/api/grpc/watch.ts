@@ -30,6 +30,7 @@ import {
 import type { Scalar } from '../../base/metrics.js';
 import type { Revision } from '../../base/units.js';
 import type { Job, TimerHandle } from '../../host/host.js';
+import { runningClock } from '../../host/running-clock.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
 import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
 import type { CallEvents, Peer, ServerCall } from '../../rpc/server-call.js';
@@ -45,9 +46,10 @@ import { ProtobufError } from '../../wire/protobuf.js';
 import { identityOf } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { LargeRevision } from './large-revision.js';
+import { StaleTokens } from './stale-tokens.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
-import { authRevisionOf, type GuardedStream, WatchAccess } from './watch-access.js';
+import { authRevisionOf, type GuardedStream, LOGIN_NEEDED, WatchAccess } from './watch-access.js';
 import {
   announcesDenial,
   controlMessage,
@@ -70,6 +72,9 @@ const READ_TOO_SLOWLY = etcdError(
 /** Watch id of what concerns no single watcher. */
 const NO_WATCHER = -1n;
 const EMPTY_RANGE = 'mvcc: watcher range is empty';
+const STALE_TOKEN_REASONS: ReadonlySet<string | undefined> = new Set(
+  [Errors.invalidAuthToken, Errors.authOldRevision].map(asGoPrints),
+);
 
 /** All watch streams of a member. */
 export class WatchService {
@@ -80,6 +85,7 @@ export class WatchService {
   watchersBytes = 0;
   readonly turns: TurnShare;
   readonly streams = new Set<WatchStream>();
+  readonly staleTokens: StaleTokens;
   private readonly tenantsBudget: SharedBudget;
   /** By data prefix. */
   private readonly shares = new Map<string, Share>();
@@ -95,6 +101,7 @@ export class WatchService {
     this.tenantsBudget = new SharedBudget(server.options.watchersBytes);
     this.server = server;
     this.memberPace = new WatchPace(server.host.clock);
+    this.staleTokens = new StaleTokens(runningClock(server.host));
     this.events = server.metrics.store.events;
     this.turns = new TurnShare(server.host.timers, WATCH_REQUESTS_PER_TURN);
   }
@@ -245,6 +252,10 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
     const end = endOf(key, request.rangeEnd);
     const bytes = bytesOf({ key, end: end ?? '' });
     const refusal = this.refuse(request, end, bytes);
+    if (this.needsLogin(refusal)) {
+      this.fail(LOGIN_NEEDED);
+      return;
+    }
     if (refusal !== undefined || end === undefined) {
       const fields = { watchId: NO_WATCHER, created: true, canceled: true, cancelReason: refusal };
       this.tell(this.server.state.store.currentRevision, fields);
@@ -270,6 +281,12 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
     this.oldestRevision = Math.min(this.oldestRevision, startRevision);
     this.count(bytes);
     if (request.progressNotify) this.notify(watcher);
+  }
+
+  /** A stream with watchers stays open, because a client with a fixed token could not resume them. */
+  private needsLogin(refusal: string | undefined): boolean {
+    if (this.watchers.size > 0 || !STALE_TOKEN_REASONS.has(refusal)) return false;
+    return this.service.staleTokens.expectsLogin(this.call);
   }
 
   private trace(id: bigint, key: string, request: WatchCreateRequest): void {
