@@ -13,6 +13,7 @@ const SUITES: Readonly<Record<string, string>> = {
   kubernetes: 'the requests of kube-apiserver',
   capacity: 'the largest Kubernetes cluster that three members carry',
   'control-plane': 'real Kubernetes through faults, against the last release and Go etcd',
+  fleet: '10,000 clientv3 programs with passwords, through restarts and crashes',
   serial: 'three members with TLS, and the time of the main thread',
   sizes: 'value sizes, and a cold start',
   watch: 'watch delivery',

@@ -1,13 +1,13 @@
-// Generates the chart and the tables of BENCHMARKS.md and README.md from bench/results.json. `npm run gen` runs it.
+// Generates the chart and the tables of BENCHMARKS.md and README.md from the results files. `npm run gen` runs it.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../test/harness/oracles.js';
+import { fleetTable, publishedFleetResults } from '../fleet/results.js';
 import { ratioChart } from './chart.js';
 import { byQuestion } from './questions.js';
 import { cellsOf, publishedResults, type Results, type Samples } from './results.js';
 
-const BEGIN = '<!-- figures: `npm run gen` writes them from bench/results.json -->';
 const END = '<!-- end of figures -->';
 
 /** The README's rows. Keep a loss among them. */
@@ -52,8 +52,11 @@ export function benchmarkPages(): Record<string, string> {
   ];
   return Object.fromEntries([
     ['docs/images/benchmarks.svg', ratioChart(groups)],
-    pageWith('docs/reference/BENCHMARKS.md', [...sections, runsSection(results)].join('\n')),
-    pageWith('README.md', tableOf(headlines)),
+    pageWith('docs/reference/BENCHMARKS.md', {
+      'bench/results.json': [...sections, runsSection(results)].join('\n'),
+      'bench/fleet/results.json': fleetSection(),
+    }),
+    pageWith('README.md', { 'bench/results.json': tableOf(headlines) }),
   ]);
 }
 
@@ -71,14 +74,29 @@ function runsSection(results: Results): string {
   return `### Runs\n\n${tableOf([['Recorded with', 'Scenarios'], ['---', '---'], ...lines])}`;
 }
 
+function fleetSection(): string {
+  const { run, runs } = publishedFleetResults();
+  const [titles, ...lines] = fleetTable(runs);
+  const alignments = titles.map((_, at) => (at < 2 ? '---' : '--:'));
+  return `${tableOf([titles, alignments, ...lines])}\nRecorded with ${run}.\n`;
+}
+
 function tableOf(lines: readonly (readonly string[])[]): string {
   return lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
-function pageWith(path: string, figures: string): [path: string, text: string] {
-  const page = readFileSync(join(ROOT, path), 'utf8');
-  const from = page.indexOf(BEGIN);
-  const to = page.indexOf(END, from);
-  if (from < 0 || to < 0) throw new Error(`${path} needs the lines ${BEGIN} and ${END}`);
-  return [path, `${page.slice(0, from)}${BEGIN}\n\n${figures}\n${page.slice(to)}`];
+/** `figures` has the text of each block, by the results file that its first line names. */
+function pageWith(
+  path: string,
+  figures: Readonly<Record<string, string>>,
+): [path: string, text: string] {
+  let page = readFileSync(join(ROOT, path), 'utf8');
+  for (const [source, text] of Object.entries(figures)) {
+    const begin = `<!-- figures: \`npm run gen\` writes them from ${source} -->`;
+    const from = page.indexOf(begin);
+    const to = page.indexOf(END, from);
+    if (from < 0 || to < 0) throw new Error(`${path} needs the lines ${begin} and ${END}`);
+    page = `${page.slice(0, from)}${begin}\n\n${text}\n${page.slice(to)}`;
+  }
+  return [path, page];
 }

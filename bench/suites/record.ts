@@ -2,9 +2,9 @@
 // Each scenario has a process group of its own, so one that crashes or hangs costs only its own rows.
 // bench/README.md has the flags.
 
-import { execFileSync, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir, totalmem } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { findOracles, ROOT } from '../../test/harness/oracles.js';
 import { toolPath } from '../load/benchmark-tool.js';
@@ -19,6 +19,7 @@ import {
   type Samples,
 } from '../record/results.js';
 import type { Job } from '../record/rounds.js';
+import { describeRun } from '../record/run-description.js';
 import type { Side } from '../record/scenario.js';
 import { SCENARIOS } from '../record/scenarios.js';
 
@@ -63,21 +64,6 @@ async function standaloneSide(): Promise<Side> {
   // A file that has just been written is cached in large folios, which count as RSS in full.
   evictFile(join(folder, 'etcd'));
   return { ...side, kind: { ...side.kind, name: 'ours' } };
-}
-
-function describeRun(peer: string): string {
-  const output = (program: string, ...args: string[]): string =>
-    execFileSync(program, args, { cwd: ROOT, encoding: 'utf8' }).trim();
-  const changes = output('git', 'status', '--porcelain', 'src', 'bin', 'bench/*.ts');
-  const commit = output('git', 'rev-parse', '--short', 'HEAD') + (changes ? ' (modified)' : '');
-  const version = /Version: (\S+)/.exec(output(peer, '--version'))?.[1];
-  return [
-    `commit ${commit} and ${values.peer ?? `Go etcd ${version}`} on ${new Date().toISOString().slice(0, 10)}`,
-    `Node.js ${process.versions.node}`,
-    `${availableParallelism()} cores`,
-    `${Math.round(totalmem() / 2 ** 30)} GiB of memory`,
-    ...(scale === 1 ? [] : [`${scale} of the size`]),
-  ].join(', ');
 }
 
 function estimatedSeconds(name: string): number {
@@ -129,7 +115,7 @@ toolPath();
 const peer = resolve(values.peer ?? oracles.etcd);
 const sides = { ours: sideOf(join(ROOT, 'bin', 'etcd')), peer: sideOf(peer) };
 const standalone = names.some((name) => SCENARIOS[name].isStandalone) && (await standaloneSide());
-const run = describeRun(peer);
+const run = describeRun(peer, values.peer) + (scale === 1 ? '' : `, ${scale} of the size`);
 const isPublished = !values.peer && !values.out && rounds >= PUBLISHED_ROUNDS && scale === 1;
 const trialPath = values.out ?? join(tmpdir(), `etcd-bench-${Date.now()}.json`);
 const path = isPublished ? PUBLISHED_PATH : trialPath;
