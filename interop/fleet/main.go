@@ -27,7 +27,7 @@ import (
 const (
 	// Longer than a session, which clientv3 ends by itself.
 	patience    = 2 * time.Minute
-	startsMax   = 32
+	startsMax   = 250
 	pollPause   = 50 * time.Millisecond
 	stalledText = "no progress within two minutes"
 )

@@ -35,6 +35,7 @@ export interface ClusterOptions {
   readonly hosts?: readonly string[];
   /** How members speak to each other; `https` needs flags with certificates. */
   readonly peerScheme?: 'http' | 'https';
+  readonly patienceMs?: MemberOptions['patienceMs'];
 }
 
 /** Founds a cluster and waits until each member serves; killed with the test. */
@@ -51,7 +52,14 @@ export async function startCluster(
 /** Members of a cluster that is not started yet, with their directories in `folder`. */
 export async function foundersIn(
   folder: string,
-  { binaries, leadingArgs, flags = [], hosts = [], peerScheme = 'http' }: ClusterOptions,
+  {
+    binaries,
+    leadingArgs,
+    flags = [],
+    hosts = [],
+    peerScheme = 'http',
+    patienceMs,
+  }: ClusterOptions,
 ): Promise<ClusterProcesses> {
   const peerPorts: number[] = [];
   for (const _ of binaries) peerPorts.push(await freePort());
@@ -67,7 +75,9 @@ export async function foundersIn(
     const place = { name, dataDir, host: hostOf(at), clientPort: await freePort() };
     const peerPort = peerPorts[at] ?? 0;
     const cluster = { peerScheme, peerPort, initialCluster };
-    members.push(new MemberProcess({ binary, leadingArgs, ...place, ...cluster, flags }));
+    members.push(
+      new MemberProcess({ binary, leadingArgs, ...place, ...cluster, flags, patienceMs }),
+    );
   }
   return new ClusterProcesses(members);
 }

@@ -39,6 +39,8 @@ export interface MemberOptions {
   readonly discovery?: readonly string[];
   /** By default beside the data directory; two members on one directory need two. */
   readonly logPath?: string;
+  /** For a member under heavy load: how long a start, a stop and one probe may each take. */
+  readonly patienceMs?: number | undefined;
 }
 
 /** How a process ended. */
@@ -172,7 +174,8 @@ export class MemberProcess {
     const exit = this.exit;
     if (this.child === undefined || exit === undefined) return { code: 0, signal: null };
     this.child.kill('SIGTERM');
-    return withTimeout(exit, STOP_TIMEOUT_MS, () => `${this.name} did not stop\n${this.tail()}`);
+    const timeoutMs = this.options.patienceMs ?? STOP_TIMEOUT_MS;
+    return withTimeout(exit, timeoutMs, () => `${this.name} did not stop\n${this.tail()}`);
   }
 
   /** The end of the running process, however it comes. */
@@ -200,11 +203,14 @@ export class MemberProcess {
     return readFileSync(this.logPath).subarray(fromBytes).toString('utf8');
   }
 
-  async untilServing(timeoutMs = START_TIMEOUT_MS, pauseMs = PROBE_PAUSE_MS): Promise<void> {
+  async untilServing(
+    timeoutMs = this.options.patienceMs ?? START_TIMEOUT_MS,
+    pauseMs = PROBE_PAUSE_MS,
+  ): Promise<void> {
     const deadlineMs = Date.now() + timeoutMs;
     for (;;) {
       if (this.child === undefined) throw new Error(`${this.name} ended\n${this.tail()}`);
-      if (await answersRead(this.clientUrl)) return;
+      if (await this.isServing()) return;
       if (Date.now() > deadlineMs) throw new Error(`${this.name} never served\n${this.tail()}`);
       await pause(pauseMs);
     }
@@ -223,7 +229,7 @@ export class MemberProcess {
 
   /** Whether it answers a linearizable read at this moment. */
   isServing(): Promise<boolean> {
-    return answersRead(this.clientUrl);
+    return answersRead(this.clientUrl, this.options.patienceMs ?? PROBE_TIMEOUT_MS);
   }
 
   /** Whether the directory has been initialized by an earlier start. */
@@ -262,14 +268,14 @@ export class MemberProcess {
 }
 
 /** One linearizable Range of key "a" (gRPC frame written by hand); true if answered with OK. */
-function answersRead(url: string): Promise<boolean> {
+function answersRead(url: string, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const session = http2.connect(url);
     const finish = (ok: boolean): void => {
       session.destroy();
       resolve(ok);
     };
-    session.setTimeout(PROBE_TIMEOUT_MS, () => finish(false));
+    session.setTimeout(timeoutMs, () => finish(false));
     session.on('error', () => finish(false));
     const stream = session.request({
       ':method': 'POST',

@@ -18,6 +18,7 @@ const REGISTRATIONS = 'fleet/programs/';
 const ROOT_ACCOUNT = { user: 'root', password: 'password of root' };
 /** The administrator waits behind the logins of the fleet. */
 const ADMIN_TIMEOUT_MS = 30_000;
+const MEMBER_PATIENCE_MS = 180_000;
 
 export interface FleetOptions {
   /** A server's program, and the arguments before its flags. */
@@ -42,6 +43,7 @@ export class Fleet {
     const cluster = await foundersIn(options.folder, {
       binaries: new Array<string>(options.membersCount).fill(binary),
       leadingArgs,
+      patienceMs: MEMBER_PATIENCE_MS,
       flags: ['--log-level=warn', ...tokenFlags(options), ...options.flags],
     });
     return new Fleet(cluster, options);
