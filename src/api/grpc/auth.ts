@@ -35,7 +35,7 @@ import { callerRefusal, writeFor } from './callers.js';
 import { grantPermission } from './grant-permission.js';
 import type { Handler, Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
-import { loginError } from './login-errors.js';
+import { loginError } from './clientv3/login-errors.js';
 import { writeTraced } from './traced-work.js';
 import type { WriteServer } from '../server-views.js';
 import { type LogIn, SaslService } from './sasl.js';

@@ -46,7 +46,7 @@ import { ProtobufError } from '../../wire/protobuf.js';
 import { identityOf } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { LargeRevision } from './large-revision.js';
-import { StaleTokens } from './stale-tokens.js';
+import { StaleTokens } from './clientv3/stale-tokens.js';
 import { watchAttributes } from './traced-work.js';
 import { type SharingStream, TurnShare } from './turn-share.js';
 import { authRevisionOf, type GuardedStream, LOGIN_NEEDED, WatchAccess } from './watch-access.js';

@@ -5,10 +5,10 @@
 // A client with a fixed token would retry Unavailable without end, so it gets that cancellation after a second.
 // Source: etcd client/v3/{watch,retry_interceptor}.go.
 
-import { fromLatin1 } from '../../base/bytes.js';
-import { crc32c } from '../../base/crc32c.js';
-import type { Clock } from '../../host/host.js';
-import type { Peer, ServerCall } from '../../rpc/server-call.js';
+import { fromLatin1 } from '../../../base/bytes.js';
+import { crc32c } from '../../../base/crc32c.js';
+import type { Clock } from '../../../host/host.js';
+import type { Peer, ServerCall } from '../../../rpc/server-call.js';
 
 /** All streams that waited for a connection with the same token arrive within this time. */
 const RETRY_US = 1_000_000;

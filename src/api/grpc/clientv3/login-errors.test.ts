@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Code, Errors, etcdError } from '../../base/errors.js';
+import { Code, Errors, etcdError } from '../../../base/errors.js';
 import { loginError } from './login-errors.js';
 
 const ofWatch = {

@@ -5,8 +5,8 @@
 // message that it does not know. The login of a watch never has a deadline.
 // Source: etcd client/v3/{retry_interceptor,watch,client}.go (getToken, openWatchClient, isHaltErr).
 
-import { Code, type EtcdError, Errors } from '../../base/errors.js';
-import type { ServerCall } from '../../rpc/server-call.js';
+import { Code, type EtcdError, Errors } from '../../../base/errors.js';
+import type { ServerCall } from '../../../rpc/server-call.js';
 
 const TRANSIENT_MESSAGES = [
   Errors.tooManyRequests.message,
