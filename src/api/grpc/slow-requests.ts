@@ -24,13 +24,14 @@ function contentOf({ path, request }: Pick<CallOrigin, 'path' | 'request'>): str
 }
 
 export function logSlowRequest(log: Logger, call: SlowCall, user = ''): void {
-  const { path, peer, request, answerBytes, tookUs } = call;
+  const { path, peer, request, answerBytes, tookUs, count } = call;
   log.warn('request stats', {
     'time spent': durationText(tookUs),
     ...callerFields(peer, user),
     'response type': path,
     'request size': request.length,
     'response size': answerBytes,
+    ...(count > 1 && { 'request-count': count }),
     get 'request content'() {
       return contentOf(call).slice(0, CONTENT_CHARACTERS_MAX);
     },

@@ -110,5 +110,5 @@ function countClient(clients: Map<string, number>, fields: LogFields): void {
   ];
   const client = parts.filter(Boolean).join(' ');
   if (clients.size < CLIENTS_COUNTED_MAX || clients.has(client))
-    clients.set(client, (clients.get(client) ?? 0) + 1);
+    clients.set(client, (clients.get(client) ?? 0) + Number(fields['request-count'] ?? 1));
 }

@@ -3,9 +3,14 @@
 //
 // The clock is looked at once a turn, for all calls that begin or end in it: what is told of takes
 // hundreds of times as long as a turn.
+//
+// Every call of a burst is slow, and reporting each would take a sixth of its CPU time. So after the first
+// few of an event-loop iteration, consecutive calls of one connection, user and method are reported as one.
 
 import type { Clock, Timers } from '../../host/host.js';
 import type { CallOrigin, Peer } from '../server-call.js';
+
+const SINGLE_REPORTS_MAX = 16;
 
 export interface SlowCall {
   readonly path: string;
@@ -13,6 +18,15 @@ export interface SlowCall {
   readonly request: Uint8Array;
   readonly answerBytes: number;
   readonly tookUs: number;
+  /** The calls that this one stands for, itself included. */
+  readonly count: number;
+}
+
+interface Group {
+  readonly first: CallOrigin;
+  readonly request: Uint8Array;
+  tookUs: number;
+  count: number;
 }
 
 export interface SlowCallsOptions {
@@ -26,6 +40,8 @@ export class SlowCalls {
   private readonly options: SlowCallsOptions;
   /** When this turn began; 0: nobody has asked yet. */
   turnUs = 0;
+  private reportsCount = 0;
+  private group: Group | undefined = undefined;
 
   constructor(
     { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
@@ -49,11 +65,32 @@ export class SlowCalls {
   ended(call: CallOrigin, request: Uint8Array, startedUs: number): void {
     const tookUs = this.nowUs() - startedUs;
     if (tookUs <= this.options.limitMs * 1000) return;
-    const { path, peer, answerBytes } = call;
-    this.options.tell({ path, peer, request, answerBytes, tookUs }, call);
+    const { group } = this;
+    if (group !== undefined && isSameClient(group.first, call)) {
+      group.tookUs = Math.max(group.tookUs, tookUs);
+      group.count++;
+      return;
+    }
+    this.report();
+    this.group = { first: call, request, tookUs, count: 1 };
+    if (++this.reportsCount <= SINGLE_REPORTS_MAX) this.report();
+  }
+
+  private report(): void {
+    if (this.group === undefined) return;
+    const { first, request, tookUs, count } = this.group;
+    const { path, peer, answerBytes } = first;
+    this.group = undefined;
+    this.options.tell({ path, peer, request, answerBytes, tookUs, count }, first);
   }
 
   private readonly endTurn = (): void => {
+    this.report();
+    this.reportsCount = 0;
     this.turnUs = 0;
   };
+}
+
+function isSameClient(one: CallOrigin, other: CallOrigin): boolean {
+  return one.peer === other.peer && one.path === other.path && one.user === other.user;
 }
