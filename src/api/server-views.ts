@@ -70,11 +70,9 @@ export interface WriteServer extends MemberView {
 }
 
 export interface KvServer extends WriteServer {
-  readonly requests: Pick<Requests, 'times'>;
+  readonly requests: Pick<Requests, 'times' | 'proposals'>;
   readonly counters: Pick<Counters, 'increment'>;
   readonly administration: Pick<Administration, 'implementations'>;
-  /** Whether admission control would reject a write from a client with this many open calls. */
-  isFullFor(callsOpen: number): boolean;
 }
 
 export interface LeaseServer extends WriteServer {

@@ -9,33 +9,15 @@ export const REQUEST_BYTES_MAX_DEFAULT = 1_572_864;
 export const GRPC_OVERHEAD_BYTES = 524_288;
 /** Operations on one level of a transaction (`--max-txn-ops` default of etcd). */
 export const TXN_OPS_MAX_DEFAULT = 128;
-/**
- * Committed but unapplied entries at which proposals are refused
- * (etcd: maxGapBetweenApplyAndCommitIndex).
- */
+/** A member with more committed but unapplied entries is behind (etcd: maxGapBetweenApplyAndCommitIndex). */
 export const APPLY_BACKLOG_ENTRIES_MAX = 5000;
-/** The same for revocations of leases with the feature gate PriorityRequest. */
-export const APPLY_BACKLOG_REVOKES_MAX = 10_000;
 
-/**
- * Writes of clients that may wait for their answer: as many as the member has answered in this time
- * while it was busy, within these bounds (etcd has none). One takes about 2 KB.
- */
-export const PROPOSALS_WAIT_MS = 1000;
-export const PROPOSALS_OPEN_MIN = 1000;
-export const PROPOSALS_OPEN_MAX = 100_000;
-/** As many pass in any case while the member is not busy for longer than PROPOSALS_WAIT_MS. */
-export const PROPOSALS_BURST_MAX = 20_000;
-/** A connection with so few unary calls open passes while there are half as many again. */
-export const CALLS_OPEN_FEW = 16;
-
-/** Requests that may wait for a leader at once, and their bytes; etcd bounds neither. */
+/** Increments of counters that may wait at once. */
 export const PROPOSALS_WAITING_MAX = 20_000;
 /** Rejected and paced calls are batched over this time, which slows clients that retry at once. */
 export const TENANT_BATCH_MS = 10;
 /** The records that a usage count reads in one event-loop iteration. */
 export const TENANT_SCAN_PAGE_BYTES = 131_072;
-export const PROPOSALS_WAITING_BYTES_MAX = 256 * 1_048_576;
 
 /**
  * Messages with proposals of other members that wait for the next leader, and the ticks that they
@@ -279,9 +261,9 @@ export const HTTP2_WINDOW_BYTES_END = 2 ** 31;
 export const HTTP2_HEADER_LIST_BYTES_MAX = 1_048_896;
 /** One encoded header block, with its CONTINUATION frames; above, the connection ends. */
 export const HTTP2_HEADER_BLOCK_BYTES_MAX = 2 * HTTP2_HEADER_LIST_BYTES_MAX;
-/** Header bytes kept by the open streams of one connection; more streams are refused. */
+/** Header bytes that the open streams of any connection may keep; more streams are refused. */
 export const HTTP2_HEADERS_KEPT_BYTES_MAX = 32 * 1_048_576;
-/** The same on all connections of a server; above, each may keep so much. */
+/** The same on all connections of a server, of which one may keep half; above, each may keep so much. */
 export const HTTP2_HEADERS_OF_SERVER_BYTES_MAX = 512 * 1_048_576;
 export const HTTP2_HEADERS_KEPT_SHARE_BYTES = 1_048_576;
 /** Open streams of a connection, whatever was announced: each costs about a KiB. */
@@ -338,8 +320,13 @@ export const LONG_READS_OF_SERVER_MAX = 64;
 export const UNREAD_SWEEP_MS = 10_000;
 /** Requests without an answer, on all connections: hundreds of the largest, as while nobody leads. */
 export const REQUESTS_HELD_BYTES_MAX = 512 * 1_048_576;
-/** Requests of a connection that wait for such room, and how many go on in one turn. */
-export const REQUESTS_WAITING_BYTES_MAX = 128 * 1_048_576;
+/** The heap that a waiting call takes besides its request (measured). */
+export const CALL_OVERHEAD_BYTES = 2048;
+/** More waiting calls would slow down garbage collection, and the recovery from an overload. */
+export const CALLS_HELD_MAX = 131_072;
+/** A request up to this size never waits for flow-control credit. */
+export const SMALL_REQUEST_BYTES = 1024;
+/** Calls of a connection that go on in one turn, after they have waited for such room. */
 export const REQUESTS_RESUMED_PER_TURN = 256;
 /** Written to a socket in one turn, so that other sockets have theirs. */
 export const HTTP2_WRITE_BYTES_PER_TURN = 1_048_576;

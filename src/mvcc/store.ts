@@ -59,12 +59,14 @@ import { Tail, type TailOptions, type TailPart } from './tail.js';
 import type { Restore } from './restore.js';
 import { SortedRangeStream } from './sorted-range-stream.js';
 import { isReadOnlyTxn, type TxnView, TxnWork } from './transaction.js';
-import { KeyWalk, keyEndOf } from './index/key-walk.js';
+import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
 import { type Pending, runAsJob, Slice, tryNow, type Work } from './work.js';
 import { ValueCache } from './value-cache.js';
 import { Writer } from './writer.js';
 import type { LeasedKeys } from './index/leased-keys.js';
 import { SizeScan, type SizeVisitor } from './size-scan.js';
+
+const SAMPLED_KEYS_MAX = 8;
 
 export interface StoreOptions extends CompactionHost {
   readonly backend: Backend;
@@ -342,6 +344,25 @@ export class Store {
     if (id === 0 || !index.get(id, revision)) return 0;
     const knownBytes = index.storedBytes(id, revision);
     return knownBytes || backend.getRevision(index.foundMain, index.foundSub)?.length;
+  }
+
+  /**
+   * The size of the current records of a range, or of its first `limit` ones, from the index alone.
+   * Infinity if finding them takes more than a few steps.
+   */
+  sampleBytes(key: string, rangeEnd: string, limit = 0): number {
+    const { index } = this.source;
+    const walk = new KeyWalk(index, key, keyEndOf(rangeEnd), this.currentRevision);
+    const slice = new Slice(() => true);
+    let sizeBytes = 0;
+    while (walk.counted <= SAMPLED_KEYS_MAX) {
+      const id = walk.next(slice);
+      if (id === WALK_END) return sizeBytes;
+      if (id === WALK_PAUSED) break;
+      sizeBytes += index.storedBytes(id, Infinity);
+      if (walk.counted === limit) return sizeBytes;
+    }
+    return Infinity;
   }
 
   /**

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { latin1 } from '../base/bytes.js';
 import {
   ANSWERS_UNSENT_BYTES_MAX,
   LONG_READS_MAX,
-  REQUESTS_WAITING_BYTES_MAX,
   STREAMS_UNSENT_BYTES_MAX,
 } from '../base/limits.js';
 import type { RawHttp2 } from '../../test/doubles/raw-http2.js';
@@ -137,25 +137,21 @@ test('streams that nobody reads keep little each once they are many; who reads g
   assert.equal(sent[999], 2);
 });
 
-test('requests that wait are bounded by their bytes', () => {
+test('writes with small responses share a place', () => {
   const world = new World();
+  const running = [];
+  const write = (call, request) => {
+    if (call.reserve('write', 1 / Number(latin1(request)))) running.push(call);
+    else call.whenRoom(() => write(call, request));
+  };
+  world.methods.unary('/test.Test/Write', write);
   const raw = world.raw().open();
-  world.ask(raw, MADE);
-  const request = '1'.repeat(2_000_000);
-  const fitting = Math.floor(REQUESTS_WAITING_BYTES_MAX / request.length);
-  for (let i = 0; i <= fitting; i++) {
-    raw.call(1001 + 2 * i, READ);
-    for (let at = 0; at < request.length + 5; at += 16_000) {
-      const prefix = at === 0 ? '\0\0\x1e\x84\x80' : '';
-      const piece = request.slice(Math.max(0, at - 5), at + 15_995);
-      const ends = at + 16_000 >= request.length + 5;
-      raw.frame(0, ends ? 1 : 0, 1001 + 2 * i, prefix + piece);
-      if (at % 48_000 === 0) world.settle();
-    }
-    world.settle();
-  }
-  assert.equal(raw.field(1001 + 2 * (fitting - 1), 'grpc-status'), undefined);
-  assert.equal(raw.field(1001 + 2 * fitting, 'grpc-message'), 'etcdserver: too many requests');
+  for (let i = 0; i < 300; i++) raw.call(1 + 2 * i, '/test.Test/Write', i < 127 ? '1' : '64');
+  world.settle();
+  assert.equal(running.length, 127 + 64);
+  for (const call of running.splice(-2)) call.respond(new Uint8Array());
+  world.settle();
+  assert.equal(running.length, 127 + 64);
 });
 
 test('connections that each leave one large answer unread share what the server may hold', () => {

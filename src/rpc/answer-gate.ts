@@ -16,7 +16,6 @@ import {
   ANSWER_SMALL_BYTES,
   LONG_READS_MAX,
   REQUESTS_RESUMED_PER_TURN,
-  REQUESTS_WAITING_BYTES_MAX,
   STREAM_OUTPUT_HIGH_BYTES,
   WRITES_WITH_VALUES_MAX,
 } from '../base/limits.js';
@@ -29,8 +28,6 @@ const LANE_NAMES = ['now', 'read', 'write'] as const;
 
 /** A call that waits. */
 export interface GateCall {
-  /** Bytes of its request, which it keeps meanwhile. */
-  requestBytes(): number;
   goOn(): void;
 }
 
@@ -72,8 +69,6 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     read: new Lane(LONG_READS_MAX),
     write: new Lane(WRITES_WITH_VALUES_MAX),
   };
-  /** Requests of all that wait. */
-  private waitingBytes = 0;
   private isArranged = false;
   /** Whether what was refused last was so because of other connections. */
   private isOthers = false;
@@ -116,9 +111,9 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     return this.budget?.hasRoom() === false ? Number.POSITIVE_INFINITY : this.unsentBytes;
   }
 
-  takePlace(name: LaneName): boolean {
+  takePlace(name: LaneName, part: number): boolean {
     if (!this.hasPlace(name)) return false;
-    this.lanes[name].taken++;
+    this.lanes[name].taken += part;
     if (name === 'read') this.budget?.takePlace();
     return true;
   }
@@ -130,27 +125,23 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     return !this.isOthers;
   }
 
-  leavePlace(name: LaneName): void {
+  leavePlace(name: LaneName, part: number): void {
     const lane = this.lanes[name];
-    lane.taken--;
+    lane.taken -= part;
     if (name === 'read') this.budget?.leavePlace();
     if (lane.waiting.size > 0) this.arrange();
   }
 
-  /** `goOn` is called in a later event. False: too much waits already. */
-  wait(name: LaneName, call: GateCall): boolean {
-    if (this.waitingBytes + call.requestBytes() > REQUESTS_WAITING_BYTES_MAX) return false;
-    this.waitingBytes += call.requestBytes();
+  /** `goOn` is called in a later event. */
+  wait(name: LaneName, call: GateCall): void {
     this.lanes[name].waiting.add(call);
     this.wakeBelowBytes = this.options.bytesMax;
     if (this.isOthers) this.budget?.wait(this);
-    return true;
   }
 
   /** The call is over, or goes on. */
   forget(name: LaneName, call: GateCall): void {
     if (!this.lanes[name].waiting.delete(call)) return;
-    this.waitingBytes -= call.requestBytes();
     const { now, read, write } = this.lanes;
     const left = now.waiting.size + read.waiting.size + write.waiting.size;
     if (left > 0) return;

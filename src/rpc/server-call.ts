@@ -67,8 +67,8 @@ export interface ServerCall {
   readonly peer: Peer;
   /** On the monotonic clock; Infinity without a deadline. */
   readonly deadlineUs: number;
-  /** Unary calls of the same connection without an answer, this one included if it is one. */
-  readonly callsOpen: number;
+  /** The same object for all calls of a connection. */
+  readonly source: object;
   /** A further call for one client request, which the tenant's rate limit has already admitted. */
   readonly isContinuation?: boolean;
   /** None: nobody traces this call. */
@@ -133,8 +133,9 @@ export interface ServerCall {
   /**
    * The answer comes later, and nobody knows how large it is: a connection may have few of these
    * in the making. Held until the call is over, or has sent a message. Again: no effect.
+   * A response that is known to be small takes only a `part` of a place, a power of two.
    */
-  reserve(kind: 'read' | 'write'): boolean;
+  reserve(kind: 'read' | 'write', part?: number): boolean;
   /** Ends a reservation early, because the call has nothing to send for now. */
   release?(): void;
   /**

@@ -8,12 +8,10 @@ import { type EtcdError, Errors } from '../base/errors.js';
 import {
   HTTP2_OUTPUT_BYTES_MAX,
   LONG_READS_OF_SERVER_MAX,
-  PROPOSALS_OPEN_MIN,
-  PROPOSALS_WAITING_BYTES_MAX,
-  PROPOSALS_WAITING_MAX,
   REQUESTS_HELD_BYTES_MAX,
 } from '../base/limits.js';
 import type { Timers } from '../host/host.js';
+import { callBytesOf } from './request-budget.js';
 
 /**
  * Tenants together may use this part of each shared budget, and one tenant may use this part of what
@@ -21,6 +19,8 @@ import type { Timers } from '../host/host.js';
  */
 const TENANTS_BUDGET_PART = 3 / 4;
 const TENANT_BUDGET_PART = 1 / 3;
+/** The proposals in flight from which the tenants' part is taken. Others' writes wait for them. */
+const PROPOSALS_SHARED = 1000;
 
 /** What all tenants hold of one budget. */
 export class SharedBudget {
@@ -71,15 +71,15 @@ export class CallBudgets {
   private readonly requests: SharedBudget;
   private readonly output: SharedBudget;
   private readonly longReads = new SharedBudget(LONG_READS_OF_SERVER_MAX);
-  /** Admission control rejects no write below this number. */
-  private readonly proposals = new SharedBudget(PROPOSALS_OPEN_MIN);
-  private readonly waiting = new SharedBudget(PROPOSALS_WAITING_MAX);
+  private readonly proposals = new SharedBudget(PROPOSALS_SHARED);
+  private readonly waiting: SharedBudget;
 
   constructor({
     heldRequestsBytes = REQUESTS_HELD_BYTES_MAX,
     unreadResponsesBytes = HTTP2_OUTPUT_BYTES_MAX,
   } = {}) {
     this.requests = new SharedBudget(heldRequestsBytes);
+    this.waiting = new SharedBudget(heldRequestsBytes / callBytesOf(heldRequestsBytes));
     this.output = new SharedBudget(unreadResponsesBytes);
   }
 
@@ -104,7 +104,7 @@ interface QueuedProposal {
 }
 
 /** A large proposal counts as several, so that a share also bounds their bytes. */
-const PROPOSAL_UNIT_BYTES = PROPOSALS_WAITING_BYTES_MAX / PROPOSALS_OPEN_MIN;
+const PROPOSAL_UNIT_BYTES = 262_144;
 
 /** Holds back a tenant's proposals, in order, while its share of them is in flight. */
 class ProposalQueue {

@@ -47,7 +47,6 @@ import { ResponseHeaders } from './requests/response-header.js';
 import type { Opened } from './state/open-database.js';
 import { closeState, retireState, type State, StateBuilding } from './state/state.js';
 import { Versions } from './membership/versions.js';
-import { RequestKind } from '../wire/internal-raft-request.js';
 import type { Admission } from './origin/admission.js';
 import { Donor } from './repair/donor.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
@@ -269,11 +268,6 @@ export class Server {
     else answer(Errors.stopped);
   }
 
-  /** HOT: bench/load put. If true, the caller must reject the write of such a client. */
-  isFullFor(callsOpen: number): boolean {
-    return this.requests.proposals.isFull(RequestKind.put, callsOpen);
-  }
-
   /** `answer` runs when local state shows everything that was committed before this call. */
   read(answer: ReadAnswer): void {
     if (this.phase === 'running') this.requests.reads.request(answer);
@@ -469,6 +463,7 @@ export class Server {
       readIndex: (context) => this.replication.readIndex(context),
       admitRound: (reads) => this.replica?.admitRound(reads) ?? true,
       takesProposals: () => this.replication.takesProposals() && !this.ownRemoval.isReportedByPeer,
+      walBacklogBytes: () => this.booted.wal.backlogBytes(),
       timeoutError: (sinceUs) => this.leader.timeoutError(sinceUs),
     });
   }

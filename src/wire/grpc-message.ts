@@ -34,6 +34,8 @@ export interface MessageSink {
   onTooLarge(lengthBytes: number): void;
   /** The connection holds too many unfinished messages; nothing more is read. */
   onOverfull(): void;
+  /** If it returns false, the rest of a message gets no credit until the next `askForRest`. */
+  mayAskForRest?(lengthBytes: number): boolean;
 }
 
 /** If bytes [start, end) are exactly one message: its length, else -1. */
@@ -65,21 +67,16 @@ export function ownMessage(
 export class MessageGrants {
   private grantedBytes = 0;
   private waitingBytes = 0;
-  /**
-   * First come, first served. Who has left stays in the line until half of it has: a client may
-   * take back a hundred thousand at once.
-   */
-  private line: MessageReader[] = [];
-  private lineAt = 0;
-  private waiting = 0;
+  /** In the order of arrival; undefined until one has had to wait. */
+  private line: Set<MessageReader> | undefined = undefined;
 
   /** True: granted. False: the reader's `onGrant` is called when its turn comes. */
   ask(reader: MessageReader, bytes: number): boolean {
     const fits = this.grantedBytes + bytes <= MESSAGE_GRANTS_BYTES_MAX;
     // A message alone is granted even if it is larger than all grants together.
-    if (this.grantedBytes > 0 && (!fits || this.waiting > 0)) {
-      this.line.push(reader);
-      this.waiting++;
+    if (this.grantedBytes > 0 && (!fits || this.line?.size)) {
+      this.line ??= new Set();
+      this.line.add(reader);
       return false;
     }
     this.grantedBytes += bytes;
@@ -88,26 +85,17 @@ export class MessageGrants {
 
   giveBack(bytes: number): void {
     this.grantedBytes -= bytes;
-    for (let next = this.first(); next !== undefined; next = this.first()) {
+    for (const next of this.line ?? []) {
       const fits = this.grantedBytes + next.wantedBytes() <= MESSAGE_GRANTS_BYTES_MAX;
       if (this.grantedBytes > 0 && !fits) return;
       this.grantedBytes += next.wantedBytes();
+      this.leaveLine(next);
       next.onGrant();
-      this.leaveLine();
     }
   }
 
-  private first(): MessageReader | undefined {
-    while (this.line[this.lineAt]?.isWaiting() === false) this.lineAt++;
-    return this.line[this.lineAt];
-  }
-
-  /** One of the readers does not wait any more. */
-  leaveLine(): void {
-    this.waiting--;
-    if (this.waiting * 2 > this.line.length - this.lineAt) return;
-    this.line = this.line.slice(this.lineAt).filter((reader) => reader.isWaiting());
-    this.lineAt = 0;
+  leaveLine(reader: MessageReader): void {
+    this.line?.delete(reader);
   }
 
   /** Counts bytes kept without a grant; false: too many. */
@@ -170,7 +158,7 @@ export class MessageReader {
         this.message === undefined ? this.readPrefix(bytes, at, end) : this.collect(bytes, at, end);
       if (this.message !== undefined && this.filled === this.length) this.finish();
     }
-    if (!this.isStopped && this.message !== undefined) this.askForRest();
+    if (this.grant === 'none') this.askForRest();
   }
 
   /** Gives everything back; called when the stream is over, or the rest does not matter. */
@@ -178,10 +166,6 @@ export class MessageReader {
     if (this.isStopped) return;
     this.isStopped = true;
     this.releaseMemory();
-  }
-
-  isWaiting(): boolean {
-    return this.grant === 'waiting';
   }
 
   wantedBytes(): number {
@@ -261,10 +245,11 @@ export class MessageReader {
     return larger;
   }
 
-  /** The message is not complete: makes sure that the other side may send its rest. */
-  private askForRest(): void {
-    if (this.grant !== 'none') return;
-    if (this.length + PREFIX_BYTES <= HTTP2_STREAM_WINDOW_BYTES) {
+  /** Makes sure that the other side may send the rest of an incomplete message. */
+  askForRest(): void {
+    if (this.isStopped || this.message === undefined || this.grant === 'waiting') return;
+    if (this.sink.mayAskForRest?.(this.length) === false) return;
+    if (this.grant === 'granted' || this.length + PREFIX_BYTES <= HTTP2_STREAM_WINDOW_BYTES) {
       this.stream.grant(this.length - this.filled);
     } else if (this.grants.ask(this, this.length)) {
       this.onGrant();
@@ -287,7 +272,7 @@ export class MessageReader {
     const { grant, filled } = this;
     this.grant = 'none';
     this.filled = 0;
-    if (grant === 'waiting') this.grants.leaveLine();
+    if (grant === 'waiting') this.grants.leaveLine(this);
     if (grant === 'granted') this.grants.giveBack(this.length);
     else this.grants.release(filled);
   }

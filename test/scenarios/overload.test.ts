@@ -1,5 +1,5 @@
-// Ten seconds of five times as many writes as the disk can take: what the member takes on it
-// answers in time, the rest it refuses at once, and who writes little hardly notices.
+// Ten seconds of five times as many writes as the disk can take: the disk stays busy with writes
+// that are answered in time, the rest is rejected, and a client that writes little is served.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -20,9 +20,9 @@ const VALUE_BYTES = 1000;
 const WRITES_PER_MS = 2;
 const ASKED_PER_MS = 10;
 const FLOOD_MS = 10_000;
-const IN_TIME_MS = 2000;
-/** A burst is taken in full (PROPOSALS_BURST_MAX); that it is none shows only then. */
-const BURST_MS = 1500;
+const TIMEOUT_MS = 5000;
+/** The WAL's backlog and one more write. */
+const MODEST_MS = 2000;
 
 function memberOnSlowDisk(): MemberOnVirtualTime {
   const time = new VirtualTime();
@@ -43,14 +43,12 @@ class Client {
   refused = 0;
   longestMs = 0;
   private readonly member: MemberOnVirtualTime;
-  private readonly judgedFromMs: number;
   private readonly bytes: Uint8Array;
   open = 0;
 
   constructor(member: MemberOnVirtualTime, key: string) {
     const value = new Uint8Array(VALUE_BYTES);
     this.member = member;
-    this.judgedFromMs = member.time.monotonicUs() / 1000 + BURST_MS;
     this.bytes = encodePutRequest(newPutRequest({ key, value }));
   }
 
@@ -59,19 +57,18 @@ class Client {
     const nowMs = (): number => member.time.monotonicUs() / 1000;
     const startMs = nowMs();
     this.open++;
-    const request = { kind: RequestKind.put, bytes, callsOpen: this.open };
-    member.running().write(request, (outcome) => {
+    const request = { kind: RequestKind.put, bytes, deadlineUs: (startMs + TIMEOUT_MS) * 1000 };
+    const answer = (outcome) => {
       this.open--;
-      if (!isEtcdError(outcome)) {
-        this.accepted++;
-        if (startMs < this.judgedFromMs) return;
-        this.longestMs = Math.max(this.longestMs, nowMs() - startMs);
+      if (isEtcdError(outcome)) {
+        assert.equal(outcome, Errors.tooManyRequests);
+        this.refused++;
         return;
       }
-      assert.equal(outcome, Errors.tooManyRequests);
-      assert.equal(nowMs(), startMs, 'it is refused at once');
-      this.refused++;
-    });
+      this.accepted++;
+      this.longestMs = Math.max(this.longestMs, nowMs() - startMs);
+    };
+    member.running().write(request, answer, { source: this });
   }
 }
 
@@ -85,10 +82,12 @@ test('a flood of writes that the disk cannot take', () => {
   }
   const told = `${flood.accepted} and ${modest.accepted} done, ${flood.refused} refused`;
   assert.ok(flood.accepted > 0.75 * WRITES_PER_MS * FLOOD_MS, told);
-  assert.ok(flood.longestMs <= IN_TIME_MS, `one took ${flood.longestMs} ms`);
+  assert.ok(flood.longestMs <= TIMEOUT_MS, `one took ${flood.longestMs} ms`);
+  assert.ok(modest.longestMs <= MODEST_MS, `one of the modest client took ${modest.longestMs} ms`);
   assert.equal(modest.refused, 0, told);
-  assert.ok(modest.accepted >= FLOOD_MS / IN_TIME_MS, told);
-  member.runUntil(() => flood.open + modest.open === 0);
+  assert.ok(modest.accepted >= FLOOD_MS / MODEST_MS, told);
+  member.time.advance(3000);
+  assert.equal(flood.open + modest.open, 0, 'it recovers');
   const before = member.time.monotonicUs();
   member.put('later', 'x');
   assert.ok(member.time.monotonicUs() - before < 100_000, 'it is as before');

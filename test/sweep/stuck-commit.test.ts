@@ -1,6 +1,6 @@
 // A commit of the database is stuck in its disk for ten seconds, while clients go on writing: the
-// open batch and the entries that wait for their apply stay bounded, further requests are refused
-// in etcd's words, and when the disk comes back everything that was taken is answered.
+// open batch and the entries that wait for their apply stay bounded, further requests wait without
+// being proposed, and when the disk comes back everything that was taken is answered.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -32,6 +32,7 @@ class Test {
   batchBytes = 0;
   backlogEntries = 0;
   taken = 0;
+  /** Never proposed. */
   refused = 0;
   /** Told so after seven seconds; written all the same, as with etcd. */
   timedOut = 0;
@@ -65,7 +66,7 @@ class Test {
     const value = new Uint8Array(valueBytes).fill(this.asked);
     const message = newPutRequest({ key: `key ${this.asked++ % 50}`, value });
     this.session.ask({ kind: 'put', message }, (answer) => {
-      if (answer.message === Errors.tooManyRequests.message) {
+      if (answer.message === 'context deadline exceeded') {
         this.refused++;
         return;
       }
@@ -112,9 +113,10 @@ test('a commit that is stuck for ten seconds bounds memory and loses nothing', (
   assert.equal(run.taken, takenBefore, 'apply pauses');
   assert.ok(run.batchBytes > OPEN_BATCH_BYTES_MAX, 'the batch is full');
   assert.ok(run.batchBytes < OPEN_BATCH_BYTES_MAX + 2 * LARGE_BYTES, 'and grows no further');
-  assert.ok(run.refused > 0, 'proposals are refused');
-  assert.ok(run.backlogEntries < 1.1 * APPLY_BACKLOG_ENTRIES_MAX, 'the backlog is bounded');
+  assert.equal(run.refused, 0, 'requests wait');
+  assert.ok(run.backlogEntries < 1000, 'the backlog is bounded');
   run.settle();
+  assert.ok(run.refused > 0, 'until the request timeout');
   run.session.world.run(STUCK_US);
   const { refused } = run;
   run.put(10);

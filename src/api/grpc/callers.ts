@@ -236,14 +236,14 @@ export function writeFor(
   answer: Answer,
 ): void {
   const { kind, bytes, response } = request;
-  const { deadlineUs, callsOpen } = call;
+  const { deadlineUs } = call;
   const isAboutUsers = kind >= RequestKind.authEnable;
   const attempt = (attemptsLeft: number, isUpToDate: boolean): void => {
     const author = identityOf(server, call);
     if (isEtcdError(author)) return answer(author);
     const refusal = bytes.length === 0 ? undefined : userRefusal(server, author);
     if (refusal === undefined) {
-      const proposal = { kind, bytes, deadlineUs, callsOpen, author, response };
+      const proposal = { kind, bytes, deadlineUs, author, response };
       writeTraced(server, call, proposal, (outcome) => {
         const isOld = outcome === Errors.authOldRevision || outcome === Errors.userEmpty;
         const now = isOld ? identityOf(server, call) : author;

@@ -21,7 +21,7 @@ import {
   encodeTxnResponse,
   encodeWithTail,
 } from '../../mvcc/response.js';
-import type { RangeAnswer } from '../../mvcc/store.js';
+import type { RangeAnswer, Store } from '../../mvcc/store.js';
 import { isReadOnlyTxn } from '../../mvcc/transaction.js';
 import type { ServerCall } from '../../rpc/server-call.js';
 import { type Refusal, txnRefusal } from '../../server/state/access.js';
@@ -61,6 +61,7 @@ import {
   unsendableError,
 } from './large-responses.js';
 import { addProbes, removeProbes } from '../range-probes.js';
+import { placePartOf, txnRecordsBytes } from '../response-estimate.js';
 import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
@@ -71,6 +72,9 @@ const PUT_AFTER_OPEN_DELETE = etcdError(
   Code.invalidArgument,
   `${Errors.duplicateKey.message}: a put follows a delete from a key onwards, which corrupts Go etcd members, and not every member is known to be etcd-ts`,
 );
+
+/** Estimates the size of the records that a write returns. */
+type Measure = (store: Store) => number;
 
 export function kvHandlers(server: KvServer): Handlers<'KV'> {
   server.requests.times.describe = (fields, call) =>
@@ -213,17 +217,10 @@ class KvService {
     this.afterBarrier(request.serializable, call, () => this.sendChunks(request, call));
   }
 
-  /**
-   * HOT: bench/load put. Most puts that a member must refuse it refuses unread: that takes a third
-   * of the time. A learner has better words, and so has who looks for a leader.
-   */
-  refusesPut(call: ServerCall): EtcdError | undefined {
-    const { server } = this;
-    if (!server.isFullFor(call.callsOpen) || server.lead === 0n) return undefined;
-    const isServing = server.replica?.isServing ?? !server.state.membership.isLocalLearner();
-    return isServing && server.availability.error === undefined
-      ? Errors.tooManyRequests
-      : undefined;
+  /** HOT: bench/load put. Rejecting a put unread takes a third of the time that serving it does. */
+  refusesPut({ source, deadlineUs }: ServerCall): EtcdError | undefined {
+    const isLate = this.server.requests.proposals.rejects(source, deadlineUs);
+    return isLate ? Errors.tooManyRequests : undefined;
   }
 
   /** HOT: bench/load put. */
@@ -239,8 +236,10 @@ class KvService {
       return;
     }
     call.trace?.begin('put', { key: keyText(request.key) });
-    if (request.prevKv) this.proposeForValues(RequestKind.put, call, bytes);
-    else this.propose(RequestKind.put, call, bytes);
+    if (request.prevKv) {
+      const measure: Measure = (store) => store.sampleBytes(request.key, '');
+      this.proposeForValues(RequestKind.put, call, bytes, measure);
+    } else this.propose(RequestKind.put, call, bytes);
   }
 
   /** No quota: a full member must be able to become emptier. */
@@ -251,8 +250,10 @@ class KvService {
       return;
     }
     call.trace?.begin('delete_range', keysAttributes(request));
-    if (request.prevKv) this.proposeForValues(RequestKind.deleteRange, call, bytes);
-    else this.propose(RequestKind.deleteRange, call, bytes);
+    if (request.prevKv) {
+      const measure: Measure = (store) => store.sampleBytes(request.key, request.rangeEnd);
+      this.proposeForValues(RequestKind.deleteRange, call, bytes, measure);
+    } else this.propose(RequestKind.deleteRange, call, bytes);
   }
 
   txn(call: ServerCall, request: TxnRequest, bytes: Uint8Array): void {
@@ -288,8 +289,10 @@ class KvService {
 
   private proposeTxn(request: TxnRequest, call: ServerCall, bytes: Uint8Array): void {
     const probed = addProbes(request, this.server.state);
-    if (probed) this.proposeForValues(RequestKind.txn, call, encodeTxnRequest(probed), request);
-    else if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes);
+    const measure: Measure = (store) => txnRecordsBytes(request, store);
+    if (probed)
+      this.proposeForValues(RequestKind.txn, call, encodeTxnRequest(probed), measure, request);
+    else if (returnsValues(request)) this.proposeForValues(RequestKind.txn, call, bytes, measure);
     else this.propose(RequestKind.txn, call, bytes);
   }
 
@@ -326,11 +329,14 @@ class KvService {
     kind: number,
     call: ServerCall,
     bytes: Uint8Array,
+    measure: Measure,
     unprobed?: TxnRequest,
   ): void {
-    if (call.reserve('write'))
-      this.propose(kind, call, bytes, responseOfWrite(call, this.server.options), unprobed);
-    else call.whenRoom(() => this.proposeForValues(kind, call, bytes, unprobed));
+    const { state, options } = this.server;
+    const part = placePartOf(measure(state.store), bytes.length);
+    if (call.reserve('write', part))
+      this.propose(kind, call, bytes, responseOfWrite(call, options, part), unprobed);
+    else call.whenRoom(() => this.proposeForValues(kind, call, bytes, measure, unprobed));
   }
 
   private propose(

@@ -63,9 +63,10 @@ function isOverLimit(budgets: Budgets, totalBytes: number, largestBytes: number)
   return otherBytes > TXN_RESPONSE_GRANTED_BYTES && totalBytes > budgets.memoryLimitBytes / 2;
 }
 
-export function responseOfWrite(call: ServerCall, budgets: Budgets): ResponseOptions {
+/** `part` is that of the place that the call has reserved. */
+export function responseOfWrite(call: ServerCall, budgets: Budgets, part = 1): ResponseOptions {
   const allows = (totalBytes: number, largestBytes: number): boolean =>
-    totalBytes <= TXN_RESPONSE_GRANTED_BYTES ||
+    totalBytes <= part * TXN_RESPONSE_GRANTED_BYTES ||
     (!call.isOver() &&
       !isOverLimit(budgets, totalBytes + (call.backlogBytes?.() ?? 0), largestBytes));
   return { space: call.space, allows, headBytes: call.sendsTail ? WRITE_HEAD_BYTES : undefined };

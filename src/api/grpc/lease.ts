@@ -95,8 +95,7 @@ function grant(
   const id = request.id === 0n ? server.newLeaseId() : request.id;
   const whole = request.id === 0n ? encodeLeaseGrantRequest({ ttl, id }) : bytes;
   call.trace?.begin('lease_grant', { id, ttl });
-  const { deadlineUs, callsOpen } = call;
-  const proposal = { kind: RequestKind.leaseGrant, bytes: whole, deadlineUs, callsOpen };
+  const proposal = { kind: RequestKind.leaseGrant, bytes: whole, deadlineUs: call.deadlineUs };
   writeTraced(server, call, proposal, (outcome) => {
     if (isEtcdError(outcome)) {
       call.fail(outcome);

@@ -132,7 +132,7 @@ function grantOwned(scope: Scope, { request, owner, respond }: Grant, settled: (
   const { ttl } = request;
   const isForeign = server.state.lessor.find(id) !== undefined && !isOwned(scope, id);
   const bytes = pb.encodeLeaseGrantRequest({ id, ttl });
-  const proposal = { kind: RequestKind.leaseGrant, bytes, callsOpen: call.callsOpen };
+  const proposal = { kind: RequestKind.leaseGrant, bytes, deadlineUs: call.deadlineUs };
   call.trace?.begin('lease_grant', { id, ttl });
   writeTraced(server, call, proposal, (granted) => {
     if (isEtcdError(granted)) {

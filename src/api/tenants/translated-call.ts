@@ -173,8 +173,8 @@ export class TranslatedCall implements ServerCall {
     return this.call.deadlineUs;
   }
 
-  get callsOpen(): number {
-    return this.call.callsOpen;
+  get source(): object {
+    return this.call.source;
   }
 
   get trace(): CallTrace | undefined {
@@ -213,8 +213,8 @@ export class TranslatedCall implements ServerCall {
     this.call.release?.();
   }
 
-  reserve(kind: 'read' | 'write'): boolean {
-    return this.call.reserve(kind);
+  reserve(kind: 'read' | 'write', part?: number): boolean {
+    return this.call.reserve(kind, part);
   }
 
   whenRoom(run: () => void): void {

@@ -162,7 +162,7 @@ export class V2Call implements BodyHolder {
   admits(sizeBytes: number, again: () => void): boolean {
     if (this.gate.hasRoom(sizeBytes)) return true;
     this.ports.bodies.hold(this, 0);
-    this.waiter = { requestBytes: () => 0, goOn: again };
+    this.waiter = { goOn: again };
     this.gate.wait('now', this.waiter);
     return false;
   }

@@ -27,6 +27,7 @@ import type {
   RunningCall,
   SentMessage,
 } from '../server-call.js';
+import type { Flow, RequestBudget } from '../request-budget.js';
 import type { CallShare } from '../share.js';
 import type { GrpcServerOptions } from './grpc-options.js';
 import type { SlowCalls } from './slow-calls.js';
@@ -35,22 +36,8 @@ import type { EventTotals, WatchedKeys } from '../call-meter.js';
 export interface CallServer {
   readonly options: GrpcServerOptions;
   readonly callWheel: DeadlineWheel;
-  readonly requests: RequestTotal;
+  readonly requests: RequestBudget;
   readonly slowCalls: SlowCalls | undefined;
-}
-
-/** Of `bytesMax` one connection may take so large a part: the others need room. */
-const CONNECTION_SHARE = 0.5;
-
-/** Requests of the calls that have no answer yet, on all connections. */
-export interface RequestTotal {
-  bytes: number;
-  readonly bytesMax: number;
-}
-
-/** A connection's part of the `RequestTotal`. */
-interface ConnectionTotal {
-  requestsBytes: number;
 }
 
 export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
@@ -58,6 +45,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
 {
   abstract readonly path: string;
   abstract readonly peer: Peer;
+  protected abstract readonly kind: CallKind;
   deadlineUs: number;
   wheelSlot = -1;
   wheelNext: WheelItem | undefined = undefined;
@@ -81,12 +69,14 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   protected report: CallObserver | undefined = undefined;
   protected drainListener: (() => void) | undefined = undefined;
 
-  private connection: ConnectionTotal | undefined = undefined;
+  /** Set by `charge`. */
+  private flow: Flow | undefined = undefined;
   private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
   /** 0 unless the call is unary and slow calls are logged. */
   startedUs = 0;
   /** The lane of its reservation; 'now' if it has none. */
   private place: LaneName = 'now';
+  private placePart = 1;
   /** The lane that refused it last. It waits there while `roomListener` is set. */
   private refusedIn: LaneName = 'now';
   private roomListener: (() => void) | undefined = undefined;
@@ -98,6 +88,11 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     this.deadlineUs = deadlineUs;
   }
 
+  /** The same object for all calls of a connection, also for those that the server makes for them. */
+  get source(): object {
+    return this.peer.address;
+  }
+
   abstract metadata(name: string): string | undefined;
   protected abstract writeStatus(status: GrpcStatus): void;
   /** Charges later responses to the tenant. */
@@ -105,23 +100,33 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   /** Releases what the transport holds. */
   protected abstract onEnded(): void;
 
-  /** HOT: bench/micro/grpc. Charges the request, or fails the call and returns false. */
-  protected keep(request: Uint8Array, connection?: ConnectionTotal): boolean {
+  /**
+   * HOT: bench/micro/grpc. Charges the call to the request budget, once, or rejects it unread and
+   * returns false. It also fails if a request of `sizeBytes` does not fit.
+   */
+  protected charge(this: this & RunningCall, flow: Flow, sizeBytes: number): boolean {
     const { requests } = this.server;
-    const { length } = request;
-    const ownBytes = connection?.requestsBytes ?? 0;
-    const isTooMuch =
-      (requests.bytes > 0 && requests.bytes + length > requests.bytesMax) ||
-      (ownBytes > 0 && ownBytes + length > requests.bytesMax * CONNECTION_SHARE);
-    if (isTooMuch) {
-      this.fail(Errors.tooManyRequests);
+    if (!requests.fits(flow, sizeBytes)) {
+      this.rejectUnread(Errors.tooManyRequests, sizeBytes);
       return false;
     }
-    requests.bytes += length;
-    if (connection !== undefined) connection.requestsBytes += length;
-    this.connection = connection;
-    this.request = request;
+    if (this.flow === undefined) requests.add(flow, requests.callBytes);
+    this.flow = flow;
     return true;
+  }
+
+  protected rejectUnread(this: this & RunningCall, error: EtcdError, sizeBytes: number): void {
+    this.isObserved = true;
+    const report = this.server.options.observer?.started(this, this.kind);
+    report?.received(sizeBytes);
+    this.fail(error);
+    report?.refused(error.code, error.message);
+  }
+
+  /** HOT: bench/micro/grpc. Follows `charge`. */
+  protected keep(request: Uint8Array, flow: Flow): void {
+    this.server.requests.add(flow, request.length);
+    this.request = request;
   }
 
   /** HOT: bench/micro/grpc. Runs the observer and the interceptor. Returns whether the handler may run. */
@@ -149,17 +154,18 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
 
   chargeTo(share: CallShare): void {
     if (this.over || this.share !== undefined) return;
-    if (!share.requests.fits(this.requestBytes())) {
+    if (!share.requests.fits(this.chargedBytes())) {
       this.fail(Errors.tooManyRequests);
       return;
     }
-    share.requests.add(this.requestBytes());
+    share.requests.add(this.chargedBytes());
     this.share = share;
     this.useBudgetsOf(share);
   }
 
-  requestBytes(): number {
-    return this.request?.length ?? 0;
+  private chargedBytes(): number {
+    if (this.flow === undefined) return 0;
+    return this.server.requests.callBytes + (this.request?.length ?? 0);
   }
 
   backlogBytes(): number {
@@ -172,17 +178,18 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     return this.gate?.hasRoom(answerBytes) ?? true;
   }
 
-  reserve(kind: 'read' | 'write'): boolean {
+  reserve(kind: 'read' | 'write', part = 1): boolean {
     if (this.gate === undefined || this.over || this.place !== 'now') return true;
     this.refusedIn = kind;
-    if (!this.gate.takePlace(kind)) return false;
+    if (!this.gate.takePlace(kind, part)) return false;
     this.place = kind;
+    this.placePart = part;
     return true;
   }
 
   release(): void {
     if (this.place === 'now') return;
-    this.gate?.leavePlace(this.place);
+    this.gate?.leavePlace(this.place, this.placePart);
     this.place = 'now';
   }
 
@@ -191,7 +198,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     if (this.gate === undefined) this.server.options.timers.endOfTurn(run);
     else {
       this.roomListener = run;
-      if (!this.gate.wait(this.refusedIn, this)) this.abort(Errors.tooManyRequests);
+      this.gate.wait(this.refusedIn, this);
     }
   }
 
@@ -295,12 +302,11 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   protected end(code: StatusCode, message: string, rejectedFor?: RejectionReason): void {
     this.over = true;
     const { server, request } = this;
-    const requestBytes = this.requestBytes();
+    const chargedBytes = this.chargedBytes();
     if (this.startedUs > 0 && request) server.slowCalls?.ended(this, request, this.startedUs);
     server.options.meter?.ended(this, code, this.nowUs());
-    if (this.connection !== undefined) this.connection.requestsBytes -= requestBytes;
-    this.share?.requests.add(-requestBytes);
-    server.requests.bytes -= requestBytes;
+    this.share?.requests.add(-chargedBytes);
+    if (this.flow !== undefined) server.requests.add(this.flow, -chargedBytes);
     if (this.lists !== undefined) for (const calls of this.lists) calls.delete(this);
     this.onEnded();
     this.release();

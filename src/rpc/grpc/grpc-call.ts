@@ -12,7 +12,7 @@
 import { Code, etcdError } from '../../base/errors.js';
 import type { Arena } from '../../base/arena.js';
 import { concatBytes } from '../../base/bytes.js';
-import { ANSWER_SMALL_BYTES, SEND_BYTES_MAX } from '../../base/limits.js';
+import { ANSWER_SMALL_BYTES, SEND_BYTES_MAX, SMALL_REQUEST_BYTES } from '../../base/limits.js';
 import { ErrorCode } from '../../wire/http2/frames.js';
 import {
   type GrpcStatus,
@@ -33,10 +33,12 @@ import { decodeBinary, type RequestHead } from '../../wire/grpc-request.js';
 import type { HeaderList } from '../../wire/headers.js';
 import type { Http2Stream, StreamEvents } from '../../wire/http2/streams.js';
 import type { AnswerGate } from '../answer-gate.js';
+import type { Flows } from '../request-budget.js';
 import type { CallShare } from '../share.js';
 import { AdmittedCall, type CallServer } from './admitted-call.js';
 import type {
   CallEvents,
+  CallKind,
   GrpcMethod,
   Peer,
   ResponseTail,
@@ -46,6 +48,7 @@ import type {
 } from '../server-call.js';
 import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
 import type { RejectionTrailers } from './rejection-trailers.js';
+import type { ConnectionIntake, LargeRequest } from './request-intake.js';
 import { TailSender } from './tail-sender.js';
 
 /** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
@@ -65,9 +68,8 @@ export interface CallSession {
   readonly streams: AnswerGate;
   /** The same for the calls of one tenant. */
   gatesOf(share: CallShare): Pick<CallSession, 'answers' | 'streams'>;
-  /** Unary calls without an answer, and the bytes of all requests without one. */
-  callsOpen: number;
-  requestsBytes: number;
+  readonly flows: Flows;
+  readonly intake: ConnectionIntake;
   readonly server: CallServer & { readonly arena: Arena };
 }
 
@@ -83,6 +85,7 @@ export class Http2ServerCall
   /** Of the stream's message that is being sent. */
   private tail: ResponseTail | undefined = undefined;
   private reader: MessageReader | undefined = undefined;
+  private large: LargeRequest | undefined = undefined;
   /** Only calls with a request stream have one. */
   private readonly inbound: InboundMessages | undefined;
 
@@ -100,7 +103,6 @@ export class Http2ServerCall
     this.method = method;
     this.inbound = method.kind === 'stream' ? new InboundMessages(this) : undefined;
     stream.account = this.gate;
-    if (method.kind === 'unary') session.callsOpen++;
   }
 
   /** Streams start with their headers; called once, after the stream knows this call. */
@@ -114,16 +116,12 @@ export class Http2ServerCall
     if (ended) this.onEnd();
   }
 
-  /** HOT: bench/micro/grpc. Its message is there, and is not even looked at. */
+  /** HOT: bench/micro/grpc. Its message has begun, and is not even looked at. */
   private isRefusedUnread(sizeBytes: number): boolean {
     const { method } = this;
     const refusal = method.kind === 'unary' ? method.refuses?.(this) : undefined;
-    if (refusal === undefined) return false;
-    const report = this.session.server.options.observer?.started(this, 'unary');
-    report?.received(sizeBytes);
-    this.fail(refusal);
-    report?.refused(refusal.code, refusal.message);
-    return true;
+    if (refusal !== undefined) this.rejectUnread(refusal, sizeBytes);
+    return refusal !== undefined;
   }
 
   // -------------------------------------------------------------------------------- the handler
@@ -140,8 +138,8 @@ export class Http2ServerCall
     return this.session.peer;
   }
 
-  get callsOpen(): number {
-    return this.session.callsOpen;
+  protected get kind(): CallKind {
+    return this.method.kind === 'unary' ? 'unary' : 'stream';
   }
 
   metadata(name: string): string | undefined {
@@ -299,7 +297,7 @@ export class Http2ServerCall
   }
 
   protected onEnded(): void {
-    if (this.method.kind === 'unary') this.session.callsOpen--;
+    if (this.large !== undefined) this.session.intake.end(this.large);
     this.tail?.cancel();
     this.inbound?.close();
     this.reader?.stop();
@@ -333,6 +331,21 @@ export class Http2ServerCall
     this.reader.receive(bytes, start, end);
   }
 
+  mayAskForRest(lengthBytes: number): boolean {
+    if (this.method.kind !== 'unary' || lengthBytes <= SMALL_REQUEST_BYTES) return true;
+    if (this.large === undefined) {
+      if (this.isRefusedUnread(lengthBytes)) return false;
+      if (!this.charge(this.session.flows.of(this.method), 0)) return false;
+      this.large = this.session.intake.begin(lengthBytes, () => this.reader?.askForRest());
+    }
+    return this.large.state !== 'waiting';
+  }
+
+  onWindowNarrowed(): void {
+    if (this.method.kind !== 'unary') this.stream.restoreWindow();
+    this.reader?.askForRest();
+  }
+
   onMessage(flag: number, message: Uint8Array, wireBytes: number): void {
     if (this.over) return;
     const unpacked = flag === MessageFlag.plain ? message : this.unpack(flag, message);
@@ -347,7 +360,7 @@ export class Http2ServerCall
   }
 
   private takeUnary(request: Uint8Array, run: UnaryRun): void {
-    if (this.request !== undefined || !this.keep(request, this.session)) return;
+    if (this.request !== undefined || !this.take(request)) return;
     // What follows is nobody's, whatever it is.
     this.reader?.stop();
     if (this.admit('unary')) run(this, request);
@@ -358,7 +371,21 @@ export class Http2ServerCall
     if (this.request !== undefined) {
       const words = 'received multiple request messages for non-client-streaming RPC';
       this.finish(Code.internal, `cardinality violation: ${words}`);
-    } else this.keep(request, this.session);
+    } else this.take(request);
+  }
+
+  /** HOT: bench/micro/grpc. Returns false if the call was rejected. */
+  private take(request: Uint8Array): boolean {
+    const { flows, intake } = this.session;
+    const { length } = request;
+    const flow = flows.of(this.method);
+    // A compressed request was invited with a smaller size.
+    const isInvited = this.large?.state === 'invited' && this.large.sizeBytes === length;
+    if (!isInvited && !this.charge(flow, length)) return false;
+    this.keep(request, flow);
+    if (length > SMALL_REQUEST_BYTES || this.large)
+      this.large = intake.onArrived(length, this.large);
+    return true;
   }
 
   onDelivered(message: Uint8Array, wireBytes: number): void {

@@ -9,7 +9,6 @@ import { ErrorCode, FrameType } from '../../wire/http2/frames.js';
 import { nodeCompression } from '../../host/node/node-compression.js';
 import { grpcFields, grpcFieldsWithout, grpcMessage } from '../../../test/doubles/raw-http2.js';
 import { observerTo, RpcWorld } from '../../../test/doubles/rpc-world.js';
-import type { GrpcChannel } from './grpc-channel.js';
 import type { CancelReason, ServerCall } from '../server-call.js';
 import type { SlowCall } from './slow-calls.js';
 
@@ -253,6 +252,28 @@ test('a unary call that takes too long is told of, from its request on', () => {
   assert.deepEqual(seen, [['/test.Test/Wait', 301_000, 3]]);
 });
 
+test('the slow calls of a burst are reported in groups', () => {
+  const told = [];
+  const tell = ({ count, tookUs }) => told.push(`${count} ${tookUs / 1000}`);
+  const world = new RpcWorld({ grpc: { slowCalls: { limitMs: 300, tell } } });
+  const waiting = [];
+  world.methods.unary('/test.Test/Wait', (call) => waiting.unshift(call));
+  world.methods.unary('/test.Test/Other', (call) => waiting.unshift(call));
+  const [one, other] = [world.raw().open(), world.raw().open()];
+  for (const round of [0, 1000]) {
+    world.time.advance(1);
+    other.call(round + 1, '/test.Test/Other', '');
+    world.time.advance(100);
+    one.call(round + 1, '/test.Test/Other', '').call(round + 3, '/test.Test/Wait', '');
+    world.time.advance(100);
+    for (let i = 0; i < 100; i++) one.call(round + 5 + 2 * i, '/test.Test/Wait', '');
+    world.time.advance(400);
+    for (const call of waiting.splice(0)) call.respond(new Uint8Array());
+    world.settle();
+    assert.deepEqual(told.splice(0), [...Array(16).fill('1 400'), '85 500', '1 500', '1 600']);
+  }
+});
+
 test('a server stream waits for its one request and the half-close', () => {
   const world = new RpcWorld();
   world.methods.serverStream('/test.Test/Count', (call, request) => {
@@ -388,45 +409,11 @@ test('pings: the acknowledgement does not wait while a response needs a larger w
   assert.equal(raw.of(FrameType.ping).length, 1);
 });
 
-test('requests that wait for an answer may take so much memory, of one client half as much', () => {
-  const world = new RpcWorld({ grpc: { requestsBytesMax: 10_000 } });
-  const waiting: ServerCall[] = [];
-  world.methods.unary('/test.Test/Wait', (call) => void waiting.push(call));
-  const codes: number[] = [];
-  const ask = (channel: GrpcChannel, sizeBytes: number): { cancel(): void } =>
-    channel.unary('/test.Test/Wait', new Uint8Array(sizeBytes), {}, ({ code }) => {
-      codes.push(code);
-    });
-  const channels = [world.channel(), world.channel(), world.channel()] as const;
-  for (const channel of channels) channel.connect();
-  const [greedy, other, last] = channels;
-  ask(greedy, 4000);
-  const second = ask(greedy, 4000);
-  world.settle();
-  assert.deepEqual([waiting.length, codes], [1, [Code.unknown]]);
-  const third = ask(other, 4000);
-  ask(last, 4000);
-  world.settle();
-  assert.deepEqual([waiting.length, codes], [2, [Code.unknown, Code.unknown]]);
-  waiting[0]?.respond(new Uint8Array(0));
-  second.cancel();
-  third.cancel();
-  world.settle();
-  // Alone it may be of any size.
-  ask(greedy, 20_000);
-  world.settle();
-  assert.equal(waiting.length, 3);
-});
-
 test('a request that must be refused anyway is not even read', () => {
   const told: string[] = [];
   const observer = observerTo(told);
   const world = new RpcWorld({ grpc: { observer, intercept: () => assert.fail('it was read') } });
-  const open: number[] = [];
-  world.methods.unary('/test.Test/Full', assert.fail, (call) => {
-    open.push(call.callsOpen);
-    return Errors.tooManyRequests;
-  });
+  world.methods.unary('/test.Test/Full', assert.fail, () => Errors.tooManyRequests);
   const raw = world.raw().open().call(1, '/test.Test/Full', 'a').call(3, '/test.Test/Full', 'b');
   world.settle();
   const refusal = 'grpc-status=2 grpc-message=etcdserver: too many requests';
@@ -437,7 +424,9 @@ test('a request that must be refused anyway is not even read', () => {
   }
   const refused = ['started /test.Test/Full unary', 'received 1', 'refused 2'];
   assert.deepEqual(told, [...refused, ...refused]);
-  assert.deepEqual(open, [1, 1], 'the first one is over when the second one comes');
+  raw.headers(5, grpcFields('/test.Test/Full')).frame(FrameType.data, 0, 5, '\0\0\x10\0\0');
+  world.settle();
+  assert.equal(raw.field(5, 'grpc-status'), '2', 'a large one is refused at its prefix');
 });
 
 test('a graceful stop: told, waited for, cut', () => {

@@ -17,13 +17,14 @@ import {
   HTTP2_STREAM_WINDOW_BYTES,
   HTTP2_STREAMS_MAX,
   REQUESTS_HELD_BYTES_MAX,
+  SMALL_REQUEST_BYTES,
   STREAMS_UNSENT_BYTES_MAX,
 } from '../../base/limits.js';
 import type { Connection, NetworkError, TimerHandle } from '../../host/host.js';
 import { runningClock } from '../../host/running-clock.js';
 import { ErrorCode, SettingId } from '../../wire/http2/frames.js';
 import { trailersOnly } from '../../wire/grpc.js';
-import { MessageGrants } from '../../wire/grpc-message.js';
+import { MessageGrants, PREFIX_BYTES } from '../../wire/grpc-message.js';
 import { RequestHead, unknownMethod } from '../../wire/grpc-request.js';
 import type { HeaderList } from '../../wire/headers.js';
 import type { HeadersTotal } from '../../wire/http2/kept-headers.js';
@@ -33,7 +34,8 @@ import { AnswerBudget } from '../answer-budget.js';
 import type { CallShare } from '../share.js';
 import { AnswerGate } from '../answer-gate.js';
 import { DeadlineWheel } from '../deadline-wheel.js';
-import type { RequestTotal } from './admitted-call.js';
+import { Flows, RequestBudget } from '../request-budget.js';
+import { ConnectionIntake, RequestIntake } from './request-intake.js';
 import { type CallSession, Http2ServerCall } from './grpc-call.js';
 import type { GrpcServerOptions } from './grpc-options.js';
 import type { HttpServer } from '../http/http-server.js';
@@ -52,6 +54,9 @@ const STOP_WORDS = 'graceful_stop';
 const UNREAD_WORDS = 'unread_answers';
 /** A client that does not answer the ping of a graceful stop is told the end anyway. */
 const STOP_PONG_MS = 5000;
+/** The part of the request budget from which large requests wait for flow-control credit. */
+const INTAKE_SHARE = 1 / 2;
+const NARROW_WINDOW_BYTES = SMALL_REQUEST_BYTES + PREFIX_BYTES;
 
 type Gates = Pick<CallSession, 'answers' | 'streams'>;
 
@@ -68,7 +73,8 @@ export class GrpcServer {
   readonly flusher: Flusher;
   readonly outputTotal: OutputTotal;
   readonly headersTotal: HeadersTotal;
-  readonly requests: RequestTotal;
+  readonly requests: RequestBudget;
+  readonly intake: RequestIntake;
   readonly answerBudget: AnswerBudget;
   /** The half of it that HTTP watches, v2 and HTTP/1 sockets may use, so that gRPC reads continue. */
   readonly httpBudget: AnswerBudget;
@@ -76,6 +82,7 @@ export class GrpcServer {
   private readonly sessions = new Set<GrpcSession>();
   /** Of calls that come in otherwise. */
   private readonly otherAnswers = new Set<AnswerGate>();
+  private readonly localFlows = new WeakMap<object, Flows>();
   private readonly tenantBudgets = new Map<CallShare, Budgets>();
   private state: 'open' | 'stopping' | 'closed' = 'open';
   private stopped: (() => void) | undefined = undefined;
@@ -94,7 +101,8 @@ export class GrpcServer {
     this.flusher = new Flusher(options);
     const bytesMax = options.outputBytesMax ?? HTTP2_OUTPUT_BYTES_MAX;
     this.outputTotal = { bytes: 0, bytesMax };
-    this.requests = { bytes: 0, bytesMax: options.requestsBytesMax ?? REQUESTS_HELD_BYTES_MAX };
+    this.requests = new RequestBudget(options.requestsBytesMax ?? REQUESTS_HELD_BYTES_MAX);
+    this.intake = new RequestIntake(timers, this.requests.bytesMax * INTAKE_SHARE);
     this.headersTotal = {
       bytes: 0,
       bytesMax: Math.min(HTTP2_HEADERS_OF_SERVER_BYTES_MAX, this.requests.bytesMax),
@@ -153,6 +161,7 @@ export class GrpcServer {
     for (const timer of this.stopTimers) timer.cancel();
     for (const session of [...this.sessions]) session.socket.reset();
     this.flusher.close();
+    this.intake.close();
     this.answerBudget.close();
     this.httpBudget.close();
     for (const { answers, streams } of this.tenantBudgets.values()) {
@@ -166,6 +175,13 @@ export class GrpcServer {
 
   connectionsCount(): number {
     return this.sessions.size;
+  }
+
+  /** The flows of the local calls that have this source. */
+  flowsOf(source: object): Flows {
+    const flows = this.localFlows.get(source) ?? new Flows();
+    this.localFlows.set(source, flows);
+    return flows;
   }
 
   /** A tenant's calls wait, and its idle connections are cut, when its own share is used up. */
@@ -240,8 +256,8 @@ class GrpcSession implements SocketOwner, CallSession {
   readonly answers: AnswerGate;
   readonly streams: AnswerGate;
   readonly rejections = new RejectionTrailers();
-  callsOpen = 0;
-  requestsBytes = 0;
+  readonly flows = new Flows();
+  readonly intake: ConnectionIntake;
   private readonly web: HttpServer | undefined;
   private readonly webRequests: WebRequests | undefined;
   /** A connection, such as a proxy's, can carry the calls of several tenants. */
@@ -254,6 +270,9 @@ class GrpcSession implements SocketOwner, CallSession {
     this.web = web;
     const { clock, timers, keepalive, concurrentStreamsMax } = server.options;
     const total = server.outputTotal;
+    this.intake = new ConnectionIntake(server.intake, (isNarrow) =>
+      this.socket.http2.setStreamWindow(isNarrow ? NARROW_WINDOW_BYTES : HTTP2_STREAM_WINDOW_BYTES),
+    );
     const gates = this.newGates({ answers: server.answerBudget });
     this.answers = gates.answers;
     this.streams = gates.streams;

@@ -16,7 +16,14 @@ import type { CallTrace } from '../call-trace.js';
 import type { CallShare } from '../share.js';
 import { AdmittedCall } from './admitted-call.js';
 import type { GrpcServer } from './grpc-server.js';
-import type { CallEvents, GrpcMethod, Peer, ResponseTail, RunningCall } from '../server-call.js';
+import type {
+  CallEvents,
+  CallKind,
+  GrpcMethod,
+  Peer,
+  ResponseTail,
+  RunningCall,
+} from '../server-call.js';
 
 export interface LocalCallOptions {
   readonly peer: Peer;
@@ -131,7 +138,6 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
   declare protected readonly server: GrpcServer;
   private readonly options: LocalCallOptions;
   private readonly method: GrpcMethod | undefined;
-  readonly callsOpen = 1;
 
   private caller: CallerEnd | undefined = undefined;
 
@@ -189,8 +195,11 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
     if (this.method?.kind === 'stream') {
       this.held.push(message);
       this.deliverHeld();
-    } else if (this.request === undefined && this.keep(message)) {
-      if (this.method?.kind === 'unary' && this.admit('unary')) this.method.run(this, message);
+    } else if (this.request === undefined && this.method !== undefined) {
+      const flow = this.server.flowsOf(this.source).of(this.method);
+      if (!this.charge(flow, message.length)) return;
+      this.keep(message, flow);
+      if (this.method.kind === 'unary' && this.admit('unary')) this.method.run(this, message);
     }
   }
 
@@ -265,6 +274,10 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
 
   get authority(): string {
     return this.options.authority;
+  }
+
+  protected get kind(): CallKind {
+    return this.method?.kind === 'unary' ? 'unary' : 'stream';
   }
 
   get peer(): Peer {

@@ -35,11 +35,6 @@ export class WebRequests implements GateCall {
     this.ports.answers.forget('now', this);
   }
 
-  /** Their headers are counted elsewhere. */
-  requestBytes(): number {
-    return 0;
-  }
-
   goOn(): void {
     const { answers, handle } = this.ports;
     for (const next of this.waiting) {

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';
 import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { ABANDONED } from '../requests/propose.js';
+import { ABANDONED } from '../requests/write-admission.js';
 import { WritePacer } from './write-pacer.js';
 
 function fixture(allowance) {

@@ -5,7 +5,8 @@ import { copyBytes } from '../../base/bytes.js';
 import { Errors } from '../../base/errors.js';
 import type { Host, TimerHandle } from '../../host/host.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { ABANDONED, type Proposal, type ProposalCaller } from '../requests/propose.js';
+import type { Proposal, ProposalCaller } from '../requests/propose.js';
+import { ABANDONED } from '../requests/write-admission.js';
 import type { Answer } from '../state/applied.js';
 
 const DELAY_US_MAX = 2_000_000;

@@ -29,8 +29,9 @@ import { RequestKind } from '../../wire/internal-raft-request.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { State } from '../state/state.js';
-import { ABANDONED, type Proposal, type ProposalCaller } from './propose.js';
+import type { Proposal, ProposalCaller } from './propose.js';
 import type { ReadAnswer } from './read.js';
+import { ABANDONED } from './write-admission.js';
 
 /** A counter remembers the members that contend for it for this long after its last use. */
 const COUNTER_IDLE_MS = 500;
@@ -252,7 +253,7 @@ class CounterQueue {
     };
     const isAbandoned = (): boolean => batch.some(({ increment }) => increment.isCancelled());
     const proposal = { kind: RequestKind.txn, bytes, author, deadlineUs };
-    this.server.write(proposal, onOutcome, { isAbandoned });
+    this.server.write(proposal, onOutcome, { isAbandoned, source: this.server });
   }
 
   private reject(batch: readonly Queued[], error: EtcdError): void {

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Errors } from '../../base/errors.js';
-import { PROPOSALS_WAITING_BYTES_MAX, PROPOSALS_WAITING_MAX } from '../../base/limits.js';
 import {
   decodeInternalRaftRequest,
   encodePutRequest,
@@ -12,7 +11,8 @@ import {
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { DONE } from '../state/applied.js';
 import { RequestIds } from '../state/request-ids.js';
-import { ABANDONED, Proposals } from './propose.js';
+import { Proposals } from './propose.js';
+import { ABANDONED } from './write-admission.js';
 
 function start(overrides = {}) {
   const state = { nowUs: 0, term: 2, hasLeader: true, turns: 0 };
@@ -31,7 +31,8 @@ function start(overrides = {}) {
     repetition: { term: () => state.term, actions: { record: (...it) => recorded.push(it) } },
     timeoutError: () => Errors.timeout,
     applyBacklog: () => 0,
-    isApplyBlocked: () => false,
+    walBacklogBytes: () => 0,
+    requestsBytesMax: 2 ** 29,
     ended: (...it) => ended.push(it),
     scheduleTurn: () => state.turns++,
     ...overrides,
@@ -54,108 +55,6 @@ function start(overrides = {}) {
   return { state, proposals, proposed, ended, recorded, responses, put, flush, elect };
 }
 
-for (const [kind, revokesFirst, backlogMax] of [
-  ['put', true, 5000],
-  ['leaseRevoke', true, 10_000],
-  ['leaseRevoke', false, 5000],
-]) {
-  test(`${kind} is admitted up to a backlog of ${backlogMax} (PriorityRequest=${revokesFirst})`, () => {
-    const isFull = (backlog) =>
-      start({ revokesFirst, applyBacklog: () => backlog }).proposals.isFull(RequestKind[kind], 0);
-    assert.deepEqual([backlogMax, backlogMax + 1].map(isFull), [false, true]);
-  });
-}
-
-/** A member that commits every write at once, and applies only when the test says so. */
-function startBusy(overrides = {}) {
-  const pending = [];
-  const member = start({ applyBacklog: () => pending.length, ...overrides });
-  const { state, proposals } = member;
-  let counter = member.put('first');
-  proposals.flush();
-  proposals.resolve(counter, DONE);
-  const apply = (count = pending.length) => {
-    for (const applied of pending.splice(0, count)) proposals.resolve(applied, DONE);
-  };
-  const wait = (ms) => {
-    for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += 100) {
-      apply(1);
-      state.nowUs += 100_000;
-      proposals.expire(state.nowUs);
-    }
-  };
-  /** Returns the number of admitted writes. */
-  const send = (count, callsOpen = 1000) => {
-    const before = pending.length;
-    for (let sent = 0; sent < count; sent++) {
-      member.put('a', { callsOpen });
-      proposals.flush();
-      if (proposals.pending > pending.length) pending.push(++counter);
-    }
-    return pending.length - before;
-  };
-  return { send, wait, apply };
-}
-
-test('a burst of 20,000 writes is admitted while hardly any is applied', () => {
-  const { send, wait } = startBusy();
-  assert.equal(send(10_000), 10_000);
-  wait(900);
-  assert.equal(send(11_000), 10_009, 'nine were applied');
-});
-
-test('after a second, only a client with few open calls passes the backlog of a burst', () => {
-  const { send, wait } = startBusy();
-  send(10_000);
-  wait(1100);
-  assert.deepEqual([send(1, 17), send(1, 16), send(1, 0)], [0, 1, 1]);
-});
-
-test('a lasting overload is rejected at a backlog of 5,000, however fast the member is', () => {
-  const { send, wait, apply } = startBusy();
-  send(2000);
-  for (let tick = 0; tick < 11; tick++) {
-    send(1000);
-    apply(999);
-    wait(100);
-  }
-  assert.equal(send(4000), 3001);
-});
-
-test('batches in succession are admitted, except for three seconds after a rejection', () => {
-  const { send, wait, apply } = startBusy();
-  const importBatches = () => {
-    for (let batch = 0; batch < 2; batch++) {
-      apply();
-      assert.equal(send(6000), 6000);
-      wait(200);
-      assert.equal(send(1), 1);
-      wait(1000);
-    }
-  };
-  importBatches();
-  assert.equal(send(1), 0);
-  apply();
-  assert.ok(send(6000) < 3000, 'the measured rate limits it');
-  apply();
-  wait(3100);
-  importBatches();
-});
-
-test('a burst does not raise the backlog limit while the disk blocks the apply loop', () => {
-  assert.equal(startBusy({ isApplyBlocked: () => true }).send(6000), 5001);
-});
-
-test("a burst does not raise the backlog limit for other members' writes", () => {
-  let backlog = 0;
-  const { send } = startBusy({ applyBacklog: () => backlog });
-  send(300);
-  backlog = 5301;
-  assert.equal(send(1), 0);
-  backlog = 5300;
-  assert.equal(send(1), 1);
-});
-
 test('an entry may have exactly the maximum size', () => {
   const { put, flush, proposed } = start();
   put('a');
@@ -169,38 +68,6 @@ test('an entry may have exactly the maximum size', () => {
     ['a', []],
     ['', [['a', Errors.requestTooLarge]]],
   ]);
-});
-
-test('the number of queued requests is bounded', () => {
-  const { proposals, responses, put } = start();
-  const request = { kind: RequestKind.put, bytes: new Uint8Array() };
-  for (let i = 1; i < PROPOSALS_WAITING_MAX; i++) proposals.submit(request, assert.fail);
-  put('last');
-  put('refused');
-  assert.deepEqual(responses, [['refused', Errors.tooManyRequests]]);
-  assert.equal(proposals.pending, PROPOSALS_WAITING_MAX);
-});
-
-test('queued bytes count until the flush, and again from a repetition until they expire', () => {
-  const member = start({ requestBytesMax: Number.POSITIVE_INFINITY, propose: () => true });
-  const { proposals, put, responses, elect } = member;
-  const isRefused = () => {
-    put('probe', { deadlineUs: 1 });
-    return responses.pop()?.[1] === Errors.tooManyRequests;
-  };
-  const value = new Uint8Array(PROPOSALS_WAITING_BYTES_MAX / 4);
-  const bytes = encodePutRequest(newPutRequest({ value }));
-  for (let i = 0; i < 4; i++) put('large', { bytes });
-  assert.deepEqual([responses.length, isRefused()], [0, true]);
-  proposals.flush();
-  assert.equal(isRefused(), false);
-  elect();
-  proposals.onTermOpened(3);
-  assert.equal(isRefused(), true);
-  proposals.expire(1);
-  assert.equal(isRefused(), true);
-  proposals.expire(7_000_000);
-  assert.equal(isRefused(), false);
 });
 
 test("an entry carries its author, and the caller's response options last until its response", () => {

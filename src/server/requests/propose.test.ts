@@ -7,7 +7,6 @@ import { Errors } from '../../base/errors.js';
 import { PROPOSAL_LOST_AFTER_MS } from '../../base/limits.js';
 import {
   decodeInternalRaftRequest,
-  encodeLeaseRevokeRequest,
   encodePutRequest,
   newPutRequest,
 } from '../../wire/gen/etcdserverpb.js';
@@ -20,7 +19,6 @@ class Fixture {
   nowUs = 0;
   takesProposals = true;
   accepts = true;
-  backlog = 0;
   lostCount = 0;
   readonly batches: (readonly Uint8Array[])[] = [];
   readonly answers: (readonly [string, Outcome])[] = [];
@@ -43,25 +41,19 @@ class Fixture {
         return this.accepts;
       },
       timeoutError: () => Errors.timeout,
-      applyBacklog: () => this.backlog,
-      isApplyBlocked: () => true,
+      requestsBytesMax: 2 ** 29,
+      applyBacklog: () => 0,
+      walBacklogBytes: () => 0,
       ended: (_kind, isAnswered) => void (isAnswered || this.lostCount++),
       scheduleTurn: () => undefined,
     });
   }
 
-  put(name: string, valueBytes = 1, deadlineUs?: number, callsOpen?: number): void {
+  put(name: string, valueBytes = 1, deadlineUs?: number): void {
     const value = new Uint8Array(valueBytes);
     const bytes = encodePutRequest(newPutRequest({ key: name, value }));
-    this.proposals.submit({ kind: RequestKind.put, bytes, deadlineUs, callsOpen }, (outcome) =>
+    this.proposals.submit({ kind: RequestKind.put, bytes, deadlineUs }, (outcome) =>
       this.answers.push([name, outcome]),
-    );
-  }
-
-  revoke(): void {
-    const bytes = encodeLeaseRevokeRequest({ id: 7n });
-    this.proposals.submit({ kind: RequestKind.leaseRevoke, bytes }, (outcome) =>
-      this.answers.push(['revoke', outcome]),
     );
   }
 
@@ -126,46 +118,10 @@ test('what an earlier leader has taken is soon given up, the rest is not', () =>
   assert.deepEqual(f.answers, [['old', Errors.timeout]]);
 });
 
-test('clients wait for no more writes than the member has lately answered in a second', () => {
-  const f = new Fixture(2 ** 30);
-  const [perTick, flood] = [2400, 1000];
-  let next = 0;
-  const answerSome = (): void => {
-    for (let i = 0; i < perTick; i++) f.proposals.resolve(f.counterOf(next++, 0), DONE);
-    f.proposals.expire((f.nowUs += 100_000));
-  };
-  const open = (): number => f.proposals.pending;
-  for (let i = 0; i < 10 * perTick + 2 * perTick; i++) {
-    f.put('flood', 1, undefined, flood);
-    f.proposals.flush();
-  }
-  answerSome();
-  answerSome();
-  assert.equal(open(), 10 * perTick);
-  f.answers.length = 0;
-  f.put('flood', 1, undefined, flood);
-  assert.deepEqual(f.answers.pop(), ['flood', Errors.tooManyRequests]);
-  f.put('modest', 1, undefined, 1);
-  f.put('of the member itself');
-  assert.equal(f.answers.length, 0);
-  assert.equal(open(), 10 * perTick + 2);
-});
-
-test('too large, too many, dropped, stopped', () => {
+test('too large, dropped, stopped', () => {
   const f = new Fixture();
   f.put('large', 1000);
   assert.deepEqual(f.answers.pop(), ['large', Errors.requestTooLarge]);
-  f.backlog = 5001;
-  f.put('many');
-  assert.deepEqual(f.answers.pop(), ['many', Errors.tooManyRequests]);
-  f.revoke();
-  assert.equal(f.answers.length, 0, 'revocations pass until 10,000');
-  f.backlog = 10_001;
-  f.revoke();
-  assert.deepEqual(f.answers.pop(), ['revoke', Errors.tooManyRequests]);
-  f.proposals.stop();
-  f.answers.length = 0;
-  f.backlog = 5000;
   f.accepts = false;
   f.put('dropped');
   f.proposals.flush();

@@ -14,39 +14,34 @@
 // it, and ends that proof.
 //
 // A request that had to wait, for a leader or for that proof, is dropped if its caller has left: others
-// may have written since, in the belief that it had failed.
+// may have written since, in the belief that it had failed. No request is proposed after its deadline.
 
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Arena } from '../../base/arena.js';
 import { type CostAccount, charge, proposalUnits } from '../../base/cost.js';
 import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
-import {
-  APPLY_BACKLOG_ENTRIES_MAX,
-  APPLY_BACKLOG_REVOKES_MAX,
-  PROPOSAL_LOST_AFTER_MS,
-  PROPOSALS_WAITING_BYTES_MAX,
-  PROPOSALS_WAITING_MAX,
-} from '../../base/limits.js';
+import { PROPOSAL_LOST_AFTER_MS } from '../../base/limits.js';
 import { OrderedTable } from '../../base/ordered-table.js';
 import type { Term } from '../../base/units.js';
 import type { ResponseOptions } from '../../mvcc/answers.js';
 import { canonicalRequest } from '../../wire/canonical-request.js';
 import { RequestKind, wrapInternalRaftRequest } from '../../wire/internal-raft-request.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
-import { Admission } from './admission.js';
 import type { Answer, Outcome } from '../state/applied.js';
 import type { RequestIds } from '../state/request-ids.js';
-import type { RunningClock } from '../../host/running-clock.js';
+import {
+  ABANDONED,
+  type AdmissionPorts,
+  DEADLINE_EXCEEDED,
+  type Write,
+  WriteAdmission,
+  type WriteCaller,
+} from './write-admission.js';
 
-/** A proposal that no leader took within its time: gRPC's words, not etcd's. */
-const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadline exceeded');
 const PROPOSAL_DROPPED = etcdError(Code.unknown, 'raft proposal dropped');
-/** The request is in no log, and never will be. */
-export const ABANDONED = etcdError(Code.canceled, 'context canceled');
 
-export interface ProposalCaller {
+export interface ProposalCaller extends WriteCaller {
   readonly origin?: CostAccount | undefined;
-  isAbandoned?(): boolean;
   /** Returns true to wait for another request timeout. */
   onOverdue?(error: EtcdError): boolean;
 }
@@ -55,13 +50,18 @@ export interface Proposal {
   readonly kind: number;
   readonly bytes: Uint8Array;
   readonly deadlineUs?: number;
-  /** Unary calls that the client's connection has open; none: the member itself asks. */
-  readonly callsOpen?: number;
   /** Whose rights it needs when it is applied, while authentication is on. */
   readonly author?: Identity;
   readonly response?: ResponseOptions | undefined;
   /** A decision of the leader, which must not be proposed to the next one. */
   readonly endsWithTerm?: boolean;
+}
+
+interface Submitted extends Write {
+  readonly request: Proposal;
+  readonly answer: Answer;
+  readonly caller: ProposalCaller | undefined;
+  readonly sinceUs: number;
 }
 
 interface Waiter {
@@ -85,13 +85,10 @@ interface Waiter {
   entry: Uint8Array | undefined;
 }
 
-export interface ProposalsPorts {
+export interface ProposalsPorts extends AdmissionPorts {
   readonly ids: RequestIds;
-  readonly nowUs: () => number;
-  readonly running: Pick<RunningClock, 'at'>;
-  readonly timeoutMs: number;
   readonly requestBytesMax: number;
-  /** Revocations pass a little longer than the rest (feature gate PriorityRequest). */
+  /** The revocations of clients precede all queued writes (feature gate PriorityRequest). */
   readonly revokesFirst: boolean;
   /** Whether raft would take a proposal now. */
   readonly takesProposals: () => boolean;
@@ -101,14 +98,8 @@ export interface ProposalsPorts {
   readonly repetition?: { term(): Term; readonly actions: FailoverActions } | undefined;
   /** Why a proposal of that time is not applied by now. */
   readonly timeoutError: (sinceUs: number) => EtcdError;
-  /** Committed entries that are not applied yet. */
-  readonly applyBacklog: () => number;
-  /** Whether the apply loop waits for a database commit. */
-  readonly isApplyBlocked: () => boolean;
   /** It was answered, or nobody knows what became of it. */
   readonly ended: (kind: number, isAnswered: boolean, sinceUs: number) => void;
-  /** Something waits to be flushed at the end of this turn. */
-  readonly scheduleTurn: () => void;
 }
 
 export class Proposals {
@@ -123,15 +114,25 @@ export class Proposals {
   private hasWaited = false;
   /** Entries are cut from blocks: an array of its own costs more than wrapping the request. */
   private readonly arena = new Arena();
-  private readonly admission = new Admission();
+  private readonly admission: WriteAdmission<Submitted>;
 
   constructor(ports: ProposalsPorts) {
     this.ports = ports;
+    this.admission = new WriteAdmission<Submitted>(ports, {
+      count: () => this.queuedEntries.length,
+      sizeBytes: () => this.queuedBytes,
+      add: (write) => this.start(write),
+      fail: ({ request, answer, sinceUs }, error) => {
+        const hasFailed = error === DEADLINE_EXCEEDED || error === ABANDONED;
+        if (hasFailed) ports.ended(request.kind, false, sinceUs);
+        answer(error);
+      },
+    });
   }
 
   /** Requests that have no answer yet. */
   get pending(): number {
-    return this.waiters.size;
+    return this.waiters.size + this.admission.queuedCount;
   }
 
   /**
@@ -141,15 +142,28 @@ export class Proposals {
    * server's.
    */
   submit(request: Proposal, answer: Answer, caller?: ProposalCaller): void {
+    const { ports } = this;
+    const sinceUs = ports.nowUs();
+    const write: Submitted = {
+      request,
+      answer,
+      caller,
+      sizeBytes: request.bytes.length,
+      deadlineUs: request.deadlineUs ?? Infinity,
+      sinceUs,
+      runningSinceUs: ports.running.at(sinceUs),
+    };
+    this.admission.submit(write, request.kind === RequestKind.leaseRevoke && ports.revokesFirst);
+  }
+
+  /** HOT: bench/load put. If true, the caller must reject such a write with `too many requests`. */
+  rejects(source: object, deadlineUs: number): boolean {
+    return this.admission.rejects(source, deadlineUs);
+  }
+
+  /** HOT: bench/micro/server. Adds the write to the next batch. */
+  private start({ request, answer, caller, deadlineUs, sinceUs, runningSinceUs }: Submitted): void {
     const ports = this.ports;
-    if (
-      this.isFull(request.kind, request.callsOpen ?? 0) ||
-      this.queuedEntries.length >= PROPOSALS_WAITING_MAX ||
-      this.queuedBytes >= PROPOSALS_WAITING_BYTES_MAX
-    ) {
-      answer(Errors.tooManyRequests);
-      return;
-    }
     const counter = ports.ids.next();
     const author = request.author ?? NOBODY;
     const header = {
@@ -165,13 +179,12 @@ export class Proposals {
       return;
     }
     charge(caller?.origin, proposalUnits(entry.length));
-    const sinceUs = ports.nowUs();
     const waiter: Waiter = {
       id: ports.ids.ordinal(counter),
       kind: request.kind,
       sinceUs,
-      deadlineUs: ports.running.at(sinceUs) + ports.timeoutMs * 1000,
-      callerDeadlineUs: request.deadlineUs ?? Infinity,
+      deadlineUs: this.admission.timeoutFrom(runningSinceUs),
+      callerDeadlineUs: deadlineUs,
       answer,
       caller,
       response: request.response,
@@ -184,37 +197,11 @@ export class Proposals {
     this.queuedEntries.push(entry);
     this.queuedBytes += entry.length;
     this.queuedWaiters.push(waiter);
-    ports.scheduleTurn();
-  }
-
-  /** HOT: bench/load put. If true, the caller must reject the proposal. */
-  isFull(kind: number, callsOpen: number): boolean {
-    const { waiters, admission } = this;
-    const isFull = this.isBehind(kind, callsOpen) || admission.isFull(waiters.size, callsOpen);
-    if (isFull) admission.rejected();
-    return isFull;
-  }
-
-  /**
-   * The thread reads a burst faster than it applies it, so those writes count as backlog only while
-   * the disk holds them up.
-   */
-  private isBehind(kind: number, callsOpen: number): boolean {
-    const { waiters, admission, ports } = this;
-    const excess = ports.applyBacklog() - this.backlogMax(kind);
-    if (excess <= 0) return false;
-    if (excess > waiters.size || ports.isApplyBlocked()) return true;
-    return !admission.fitsBurst(waiters.size, callsOpen);
-  }
-
-  /** Expired leases must go also while the member is behind, or their keys pile up. */
-  private backlogMax(kind: number): number {
-    const isFirst = kind === RequestKind.leaseRevoke && this.ports.revokesFirst;
-    return isFirst ? APPLY_BACKLOG_REVOKES_MAX : APPLY_BACKLOG_ENTRIES_MAX;
   }
 
   /** End of turn: everything that came in this turn goes to raft in one batch. */
   flush(): void {
+    this.admission.fill();
     if (this.queuedEntries.length === 0) return;
     const term = this.ports.repetition?.term() ?? 0;
     // Requests keep their order, so new ones wait for those that may have to be repeated.
@@ -227,10 +214,14 @@ export class Proposals {
     this.flushedTerm = term;
     const entries = this.queuedEntries;
     const waiters = this.queuedWaiters;
+    const sizeBytes = this.queuedBytes;
     this.queuedEntries = [];
     this.queuedWaiters = [];
     this.queuedBytes = 0;
     const accepted = this.ports.propose(entries);
+    const lastId = waiters[waiters.length - 1].id;
+    const sinceUs = this.ports.nowUs();
+    if (accepted) this.admission.onProposed({ lastId, count: entries.length, sizeBytes, sinceUs });
     for (const waiter of waiters) {
       waiter.term = term;
       if (accepted) waiter.proposed = true;
@@ -240,7 +231,9 @@ export class Proposals {
 
   /** The request is in the log, though its response may come later. Returns whether a caller waits. */
   onCommitted(counter: number): boolean {
-    const waiter = this.waiters.get(this.ports.ids.ordinal(counter));
+    const id = this.ports.ids.ordinal(counter);
+    this.admission.onApplied(id);
+    const waiter = this.waiters.get(id);
     if (waiter !== undefined) waiter.entry = undefined;
     return waiter !== undefined;
   }
@@ -280,6 +273,7 @@ export class Proposals {
       if (waiter.isDoubtful && waiter.entry === undefined)
         waiter.deadlineUs = Math.min(waiter.deadlineUs, latestUs);
     }
+    if (this.flushedTerm < term) this.admission.onTermEnded();
     this.dropAbandoned(this.undecidedBefore(term));
     this.ports.scheduleTurn();
     const lost = this.undecidedBefore(term);
@@ -306,7 +300,7 @@ export class Proposals {
 
   /** Called by the member's ticker: answers those whose time is over. */
   expire(nowUs: number): void {
-    this.admission.tick(nowUs, this.waiters.size);
+    this.admission.tick(nowUs);
     for (const waiter of this.waiters.all()) {
       if (!this.isOverdue(waiter, nowUs)) continue;
       const { proposed, sinceUs, caller } = waiter;
@@ -319,8 +313,11 @@ export class Proposals {
     this.pruneQueue();
   }
 
-  private isOverdue({ deadlineUs, callerDeadlineUs }: Waiter, nowUs: number): boolean {
-    return callerDeadlineUs <= nowUs || deadlineUs <= this.ports.running.at(nowUs);
+  private isOverdue(waiter: Waiter, nowUs: number): boolean {
+    if (waiter.callerDeadlineUs <= nowUs) return true;
+    const runningUs = this.ports.running.at(nowUs);
+    if (runningUs < waiter.deadlineUs) return false;
+    return waiter.isDoubtful || !this.admission.isApproaching(waiter.id, runningUs);
   }
 
   private dropAbandoned(waiters: readonly Waiter[]): void {
@@ -331,7 +328,12 @@ export class Proposals {
 
   private pruneQueue(): void {
     // A copy, because a callback may submit the cleanup for its request.
-    if (this.hasWaited) this.dropAbandoned([...this.queuedWaiters]);
+    const queued = [...this.queuedWaiters];
+    if (this.hasWaited) this.dropAbandoned(queued);
+    const nowUs = this.ports.nowUs();
+    for (const waiter of queued)
+      if (waiter.callerDeadlineUs <= nowUs && this.waiters.get(waiter.id) !== undefined)
+        this.lose(waiter, DEADLINE_EXCEEDED);
     // Those that ran out while no leader took them must not be proposed later.
     const alive = this.queuedWaiters.map((waiter) => this.waiters.get(waiter.id) !== undefined);
     this.queuedEntries = this.queuedEntries.filter((_, i) => alive[i]);
@@ -342,8 +344,10 @@ export class Proposals {
   /** The member stops: everyone is told. */
   stop(): void {
     // A callback may submit another proposal.
-    while (this.waiters.size > 0)
+    do {
       for (const waiter of this.waiters.all()) this.finish(waiter, Errors.stopped);
+      this.admission.stop();
+    } while (this.pending > 0);
     this.queuedEntries = [];
     this.queuedWaiters = [];
   }
@@ -357,7 +361,6 @@ export class Proposals {
     // An earlier callback of the same pass may have finished it.
     if (this.waiters.get(waiter.id) === undefined) return;
     this.waiters.delete(waiter);
-    this.admission.answered(this.waiters.size);
     waiter.answer(outcome);
   }
 }

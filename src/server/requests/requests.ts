@@ -13,7 +13,6 @@ import type { MemberMetrics } from '../metrics/metrics.js';
 import { Proposals } from './propose.js';
 import { LinearizableReads } from './read.js';
 import { RequestIds } from '../state/request-ids.js';
-import type { State } from '../state/state.js';
 import { RequestTimes } from '../metrics/request-times.js';
 
 export interface RequestsPorts {
@@ -31,7 +30,7 @@ export interface RequestsPorts {
   readonly takesProposals: () => boolean;
   readonly timeoutError: (sinceUs: number) => EtcdError;
   readonly appliedIndex: () => Index;
-  readonly state: () => State;
+  readonly walBacklogBytes: () => number;
   readonly scheduleTurn: () => void;
 }
 
@@ -62,7 +61,9 @@ export class Requests {
       repetition: options.fastFailover ? { term: ports.term, actions: ports.actions } : undefined,
       timeoutError: ports.timeoutError,
       applyBacklog: () => ports.committedIndex() - appliedIndex(),
-      isApplyBlocked: () => ports.state().backend.isOverfull(),
+      walBacklogBytes: ports.walBacklogBytes,
+      requestsBytesMax: options.heldRequestsBytes,
+      timers: host.timers,
       ended: (kind, isAnswered, sinceUs) => {
         if (!isAnswered) metrics.proposalsFailed.value += 1;
         times.ended(kind, isAnswered, sinceUs);

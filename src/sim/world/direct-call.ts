@@ -36,7 +36,7 @@ export class DirectCall implements ServerCall {
   readonly authority = 'direct';
   readonly peer = PEER;
   readonly deadlineUs: number;
-  readonly callsOpen = 1;
+  readonly source = {};
   private readonly asked: AskedCall;
   private readonly answered: (answer: DirectAnswer) => void;
   private cancelListener: ((reason: CancelReason) => void) | undefined;

@@ -22,7 +22,7 @@ export class DirectStream implements ServerCall {
   readonly authority = 'direct';
   readonly peer = PEER;
   readonly deadlineUs = Number.POSITIVE_INFINITY;
-  readonly callsOpen = 0;
+  readonly source = {};
   private readonly token: string | undefined;
   private readonly sent: Sent;
   private firstRequest: Uint8Array | undefined;

@@ -28,6 +28,7 @@ import {
   FrameType,
   PING_BYTES,
   readU32,
+  SettingId,
 } from './frames.js';
 import type { HeaderList, OutgoingHeaders } from '../headers.js';
 import { PeerConduct } from './abuse.js';
@@ -88,10 +89,13 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
   private refusesStreams = false;
   private closesWhenIdle = false;
   private isDead = false;
+  /** The initial window that was announced last. */
+  private streamWindowBytes: number;
 
   constructor(options: Http2Options, owner: ConnectionOwner) {
     this.options = options;
     this.owner = owner;
+    this.streamWindowBytes = options.streamWindowBytes;
     this.isStrict = options.isStrict === true;
     this.isServer = options.role === 'server';
     this.cutter = new FrameCutter(this);
@@ -185,6 +189,21 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     if (this.isDead || this.settingsSentUs !== undefined) return;
     this.sendSettings([]);
     this.announceOutput();
+  }
+
+  /** Server: announces a smaller initial window than that of the options, or that one again. */
+  setStreamWindow(windowBytes: number): void {
+    if (this.isDead || windowBytes === this.streamWindowBytes) return;
+    this.streamWindowBytes = windowBytes;
+    this.sendSettings([SettingId.initialWindowSize, windowBytes]);
+    this.announceOutput();
+    const streams = this.streams.all();
+    for (const stream of streams) stream.setInitialWindow(windowBytes);
+    if (this.isNarrow()) for (const stream of streams) stream.onWindowNarrowed();
+  }
+
+  private isNarrow(): boolean {
+    return this.streamWindowBytes < this.options.streamWindowBytes;
   }
 
   private sendSettings(values: readonly number[]): void {
@@ -383,7 +402,10 @@ export class Http2Connection implements FrameSink, HeaderBlockSink, StreamOwner,
     stream.headersBytes = headers.sizeBytes;
     this.kept.count(headers.sizeBytes);
     stream.remoteEnded = ends;
+    const isNarrow = this.isNarrow();
+    if (isNarrow) stream.setInitialWindow(this.streamWindowBytes);
     this.owner.onStream(stream, headers, ends);
+    if (isNarrow) stream.onWindowNarrowed();
   }
 
   /** Why a request is not taken at all; noError: it is. */

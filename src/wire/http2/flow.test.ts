@@ -105,3 +105,27 @@ test('pings: what we send forgives', () => {
     assert.ok(policy.accept(i * 1000, 1));
   }
 });
+
+test('SETTINGS narrow a window, and what the other side had before it read them stays valid', () => {
+  const window = new ReceiveWindow(1000);
+  window.setInitial(100);
+  assert.equal(window.grant(100), 0);
+  assert.equal(window.grant(300), 200);
+  assert.equal(window.restore(), 700);
+  assert.equal(window.restore(), 0);
+  const late = new ReceiveWindow(1000);
+  late.setInitial(100);
+  assert.deepEqual([late.receive(1000), late.receive(1)], [true, false]);
+});
+
+test('a window that is narrowed, restored and widened repeatedly does not grow', () => {
+  const window = new ReceiveWindow(1000);
+  const increments = [0, 1, 2].map(() => {
+    window.setInitial(100);
+    const increment = window.restore();
+    window.setInitial(1000);
+    return increment;
+  });
+  assert.deepEqual(increments, [900, 0, 0]);
+  assert.deepEqual([window.receive(1900), window.receive(1)], [true, false]);
+});

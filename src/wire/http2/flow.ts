@@ -6,7 +6,7 @@
 // once and not renewed as they are used.
 //   available  what the other side may still send
 //   used       received and digested, not yet given back
-//   lent       of the bytes to come, so many are not given back
+//   lent       of the bytes to come, so many are not given back; negative while SETTINGS withhold some
 // Sending needs no class: one signed number per stream and connection (streams.ts).
 // Source: RFC 9113 §5.2, §6.9; grpc-go's inFlow for the idea of stretching.
 
@@ -15,6 +15,8 @@ export class ReceiveWindow {
   private available: number;
   private used = 0;
   private lent = 0;
+  /** What SETTINGS have taken. The other side may use it until it has read them. */
+  private narrowedBytes = 0;
 
   constructor(sizeBytes: number) {
     this.sizeBytes = sizeBytes;
@@ -24,7 +26,23 @@ export class ReceiveWindow {
   /** Bytes arrived. False: more than allowed (FLOW_CONTROL_ERROR). */
   receive(bytes: number): boolean {
     this.available -= bytes;
-    return this.available >= 0;
+    return this.available + this.narrowedBytes >= 0;
+  }
+
+  /** SETTINGS have given the streams this initial window (RFC 9113 §6.9.2). */
+  setInitial(windowBytes: number): void {
+    const changeBytes = this.narrowedBytes - (this.sizeBytes - windowBytes);
+    this.narrowedBytes -= changeBytes;
+    this.available += changeBytes;
+    this.lent += changeBytes;
+  }
+
+  /** Returns the increment that makes up for what SETTINGS withhold. */
+  restore(): number {
+    const increment = Math.max(0, -this.lent);
+    this.available += increment;
+    this.lent += increment;
+    return increment;
   }
 
   /** Bytes were digested. Returns the increment to announce now; 0: not yet. */

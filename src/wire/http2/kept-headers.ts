@@ -22,7 +22,7 @@ export class KeptHeaders {
   hasRoom(moreBytes: number): boolean {
     const bytes = this.bytes + moreBytes;
     if (this.total === undefined || this.total.bytes + moreBytes <= this.total.bytesMax) {
-      return bytes <= HTTP2_HEADERS_KEPT_BYTES_MAX;
+      return bytes <= Math.max(HTTP2_HEADERS_KEPT_BYTES_MAX, (this.total?.bytesMax ?? 0) / 2);
     }
     return bytes <= HTTP2_HEADERS_KEPT_SHARE_BYTES;
   }

@@ -40,6 +40,8 @@ export interface StreamEvents {
   onReset(code: number): void;
   /** What waits fell below the low mark, after `isFull` was seen. */
   onDrained(): void;
+  /** The stream's window is narrow, until `restoreWindow` or `grant`. Without this, it is restored. */
+  onWindowNarrowed?(): void;
 }
 
 /** Not a code of the wire. */
@@ -155,6 +157,23 @@ export class Http2Stream {
   grant(bytes: number): void {
     if (this.isClosed || this.remoteEnded) return;
     const increment = this.receiveWindow.grant(bytes);
+    if (increment > 0) this.owner.sendWindowUpdate(this.id, increment);
+  }
+
+  /** Called by the connection. */
+  setInitialWindow(windowBytes: number): void {
+    this.receiveWindow.setInitial(windowBytes);
+  }
+
+  /** Called by the connection, once the owner has set the events. */
+  onWindowNarrowed(): void {
+    if (this.events.onWindowNarrowed === undefined) this.restoreWindow();
+    else this.events.onWindowNarrowed();
+  }
+
+  restoreWindow(): void {
+    if (this.isClosed || this.remoteEnded) return;
+    const increment = this.receiveWindow.restore();
     if (increment > 0) this.owner.sendWindowUpdate(this.id, increment);
   }
 

@@ -340,15 +340,31 @@ scenario(
     cluster.inject(cluster.leader(), 'hung WAL', 3000);
     const flood = times(6000, (i) => {
       const { kv } = flooders[i % flooders.length];
-      const write = i % 2 ? kv.put('k', 'v') : kv.increment(`n${i}`);
-      return write.then(
-        () => true,
-        (error) => assert.match(error.message, /too many requests/),
-      );
+      return i % 2 ? kv.put('k', 'v') : kv.increment(`n${i}`);
     });
     await cluster.sleep(2000);
     await Promise.all([root, b].map((client) => times(300, () => client.kv.put('k', 'v'))));
-    // 250 in flight and 5,000 waiting.
-    assert.equal((await flood).filter(Boolean).length, 5250);
+    await flood;
   },
 );
+
+test("a tenant's waiting calls get a quarter of the memory for requests", () => {
+  const cluster = new ClientCluster(1);
+  cluster.memberOptions = { heldRequestsBytes: 4 * 1_048_576 };
+  return cluster.run(async () => {
+    await cluster.start(1);
+    const { root, b } = await setUp(cluster, cluster.newClient('client'));
+    const flooder = connect(cluster, 'a');
+    for (const client of [root, b, flooder]) await client.kv.get('k');
+    cluster.inject(cluster.leader(), 'hung WAL', 3000);
+    const flood = times(2000, () =>
+      flooder.rpc.kv.put({ key: 'k' }).then(
+        () => true,
+        (error) => assert.match(error.message, /too many requests/),
+      ),
+    );
+    await cluster.sleep(1000);
+    await Promise.all([root, b].map(({ rpc }) => times(300, () => rpc.kv.put({ key: 'k' }))));
+    assert.equal((await flood).filter(Boolean).length, Math.floor(1_048_576 / (2048 + 3)));
+  });
+});

@@ -1,0 +1,174 @@
+// Large requests wait with their clients, under HTTP/2's flow control, while the server has no memory for them.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { grpcFields } from '../../../test/doubles/raw-http2.js';
+import { RpcWorld } from '../../../test/doubles/rpc-world.js';
+import { SEED } from '../../../test/harness/run-settings.js';
+import { createPrng } from '../../host/prng.js';
+import { FrameType } from '../../wire/http2/frames.js';
+
+const MIB = 1_048_576;
+const BUDGET_BYTES = 32 * MIB;
+/** A quarter of half of the budget. */
+const SHARE_BYTES = 4 * MIB;
+const WAIT = '/test.Test/Wait';
+const ECHO = '/test.Test/Echo';
+
+class World extends RpcWorld {
+  held = [];
+  codes = [];
+
+  constructor() {
+    super({ grpc: { requestsBytesMax: BUDGET_BYTES } });
+    this.methods.unary(WAIT, (call, request) => this.held.push({ call, request }));
+  }
+
+  connected() {
+    const channel = this.channel();
+    channel.connect();
+    this.settle();
+    return channel;
+  }
+
+  send(channel, count, sizeBytes, path = WAIT) {
+    const request = new Uint8Array(sizeBytes);
+    const done = ({ code }) => this.codes.push(code);
+    const calls = Array.from({ length: count }, () => channel.unary(path, request, {}, done));
+    this.settle();
+    return calls;
+  }
+
+  heldBytes() {
+    return this.held.reduce((sum, { request }) => sum + request.length, 0);
+  }
+
+  respond(count = this.held.length) {
+    for (const { call } of this.held.splice(0, count)) call.respond(new Uint8Array());
+    this.settle();
+  }
+
+  /** Begins a request of 1 MiB, and never sends the rest. */
+  stall(raw, id) {
+    raw.headers(id, grpcFields(WAIT)).frame(FrameType.data, 0, id, '\0\0\x10\0\0');
+    this.settle();
+  }
+}
+
+/** The initial windows that the server has announced after its first SETTINGS. */
+function windowsOf(raw) {
+  const frames = raw.of(FrameType.settings).filter(({ payload }) => payload.length === 6);
+  return frames.map(({ payload }) => Buffer.from(payload).readUInt32BE(2));
+}
+
+for (const [count, sizeBytes] of [
+  [600, 70_000],
+  [600, 60_000],
+  [5000, 8000],
+  [100, MIB],
+]) {
+  test(`${count} requests of ${sizeBytes} bytes are served within a budget of 32 MiB`, () => {
+    const world = new World();
+    world.send(world.connected(), count, sizeBytes);
+    while (world.held.length > 0) {
+      assert.ok(world.heldBytes() < 3 * SHARE_BYTES, `${world.heldBytes()} bytes`);
+      world.respond();
+    }
+    assert.deepEqual(world.codes, Array(count).fill(0));
+    assert.equal(world.grpc.requests.bytes, 0);
+  });
+}
+
+test('small calls and streams of the same connection continue meanwhile', () => {
+  const world = new World();
+  const channel = world.connected();
+  const echoed = [];
+  const events = { onMessage: ({ length }) => echoed.push(length), onStatus: assert.fail };
+  const before = channel.stream('/test.Test/Chat', {}, events);
+  world.send(channel, 100, MIB);
+  const after = channel.stream('/test.Test/Chat', {}, events);
+  for (const stream of [before, after])
+    for (let i = 0; i < 100; i++) stream.send(new Uint8Array(2000));
+  world.send(channel, 1, 1024, ECHO);
+  assert.deepEqual([echoed.length, world.codes, world.heldBytes()], [200, [0], SHARE_BYTES]);
+});
+
+test('another connection gets its share, and they take turns', () => {
+  const world = new World();
+  world.send(world.connected(), 100, MIB);
+  world.send(world.connected(), 100, MIB - 1);
+  const counts = () =>
+    [MIB, MIB - 1].map(
+      (size) => world.held.filter(({ request }) => request.length === size).length,
+    );
+  assert.deepEqual(counts(), [4, 3]);
+  world.respond();
+  assert.deepEqual(counts().sort(), [3, 4]);
+});
+
+test('a connection has narrow windows from when it exceeds its share until it holds little', () => {
+  const world = new World();
+  const raw = world.raw().open();
+  const request = 'v'.repeat(16_000);
+  let id = 1;
+  for (; windowsOf(raw).length === 0; id += 2) {
+    raw.call(id, WAIT, request);
+    world.settle();
+  }
+  assert.equal(world.held.length, 263);
+  world.respond(180);
+  assert.deepEqual(windowsOf(raw), [1029]);
+  world.respond(10);
+  assert.deepEqual(windowsOf(raw), [1029, 65_535]);
+});
+
+test('clients that stop in the middle of their requests delay the others by two seconds', () => {
+  const world = new World();
+  for (let i = 0; i < 16; i++) world.stall(world.raw().open(), 1);
+  world.send(world.connected(), 1, MIB);
+  world.time.advance(999);
+  assert.equal(world.held.length, 0);
+  world.time.advance(1001);
+  assert.equal(world.held.length, 1);
+});
+
+test('requests that have arrived keep their memory for as long as they wait', () => {
+  const world = new World();
+  for (let i = 0; i < 17; i++) world.send(world.connected(), 1, MIB);
+  world.time.advance(60_000);
+  assert.equal(world.held.length, 16);
+  world.respond(1);
+  assert.equal(world.held.length, 16);
+});
+
+test('whatever is sent, canceled and answered, every other call completes', () => {
+  const prng = createPrng(SEED);
+  const sizes = [10, 1024, 1025, 20_000, 65_530, 65_531, 300_000, 2_000_000];
+  for (let round = 0; round < 4; round++) {
+    const world = new World();
+    const channels = [world.connected(), world.connected()];
+    const echoed = [];
+    const events = { onMessage: ({ length }) => echoed.push(length), onStatus: assert.fail };
+    const stream = channels[0].stream('/test.Test/Chat', {}, events);
+    const calls = [];
+    const sent = [];
+    for (let step = 0; step < 60; step++) {
+      const choice = prng.below(5);
+      const sizeBytes = sizes[prng.below(sizes.length)];
+      if (choice < 2) calls.push(...world.send(channels[choice], prng.below(6), sizeBytes));
+      else if (choice === 2) world.respond(prng.below(20));
+      else if (choice === 3) calls.splice(prng.below(calls.length + 1), 1)[0]?.cancel();
+      else {
+        sent.push(sizeBytes);
+        stream.send(new Uint8Array(sizeBytes));
+      }
+    }
+    world.settle();
+    while (world.held.length > 0) world.respond();
+    assert.ok(world.codes.filter((code) => code === 0).length >= calls.length, `round ${round}`);
+    assert.deepEqual(echoed, sent);
+    assert.equal(world.grpc.requests.bytes, 0);
+    world.send(channels[0], 10, MIB);
+    assert.equal(world.heldBytes(), SHARE_BYTES, 'nothing is left charged');
+  }
+});

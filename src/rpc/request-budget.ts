@@ -1,0 +1,58 @@
+// The memory of the calls that have no response yet, on all connections and transports.
+//
+// Waiting calls are bounded by this alone. The calls of one method on one connection form a flow, and a
+// flow may hold a multiple of what is free. So one burst can use most of the budget, and never the rest:
+// other connections, and health checks on the same one, are still served.
+
+import { CALL_OVERHEAD_BYTES, CALLS_HELD_MAX, SMALL_REQUEST_BYTES } from '../base/limits.js';
+
+/** A single flow can take four fifths of the budget. */
+const FREE_FACTOR = 4;
+
+export interface Flow {
+  bytes: number;
+}
+
+/** The flows of one connection. */
+export class Flows {
+  private readonly byMethod = new Map<object, Flow>();
+
+  of(method: object): Flow {
+    let flow = this.byMethod.get(method);
+    if (flow === undefined) {
+      flow = { bytes: 0 };
+      this.byMethod.set(method, flow);
+    }
+    return flow;
+  }
+}
+
+/** What a call is charged besides its request. */
+export function callBytesOf(budgetBytes: number): number {
+  return Math.max(CALL_OVERHEAD_BYTES, Math.floor(budgetBytes / CALLS_HELD_MAX));
+}
+
+export class RequestBudget {
+  readonly bytesMax: number;
+  readonly callBytes: number;
+  bytes = 0;
+
+  constructor(bytesMax: number) {
+    this.bytesMax = bytesMax;
+    this.callBytes = callBytesOf(bytesMax);
+  }
+
+  /** HOT: bench/micro/grpc. Whether the flow may have one more call with a request of this size. */
+  fits(flow: Flow, requestBytes: number): boolean {
+    const freeBytes = this.bytesMax - this.bytes - this.callBytes - requestBytes;
+    if (flow.bytes > 0) return flow.bytes <= FREE_FACTOR * freeBytes;
+    // The number of connections bounds these.
+    return freeBytes >= 0 || this.bytes === 0 || requestBytes <= SMALL_REQUEST_BYTES;
+  }
+
+  /** A negative size releases. */
+  add(flow: Flow, sizeBytes: number): void {
+    flow.bytes += sizeBytes;
+    this.bytes += sizeBytes;
+  }
+}

@@ -1,0 +1,58 @@
+// The boundaries of the forecast.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { WaitForecast } from './wait-forecast.js';
+
+const SECOND_US = 1_000_000;
+const START_US = 50 * SECOND_US;
+
+/** A backlog that has lasted one second for each of `rates`. */
+function after(...rates) {
+  const forecast = new WaitForecast();
+  let nowUs = START_US;
+  assert.equal(forecast.onQueued(nowUs, true), true);
+  for (const rate of rates) {
+    for (let i = 0; i < rate; i++) forecast.onApplied();
+    forecast.tick(nowUs + SECOND_US - 1);
+    nowUs += SECOND_US;
+    forecast.tick(nowUs);
+    assert.equal(forecast.onQueued(nowUs, false), false);
+  }
+  const rejects = (count, seconds, laterUs = 0) =>
+    forecast.rejects(count, nowUs + laterUs, seconds * SECOND_US);
+  return { forecast, nowUs, rejects };
+}
+
+test('a write is rejected if the better of the last two seconds would not reach it in time', () => {
+  for (const rates of [
+    [5000, 1024, 10],
+    [5000, 10, 1024],
+  ]) {
+    assert.equal(after(...rates).rejects(4096, 4), false);
+    assert.equal(after(...rates).rejects(4097, 4), true);
+  }
+});
+
+test('nothing is rejected before half of its timeout, two measurements, or after a stall', () => {
+  assert.equal(after(10, 10).rejects(1e6, 4), true);
+  assert.equal(after(10, 10).rejects(1e6, 4.001), false);
+  assert.equal(after(10, 10).rejects(1e6, Infinity), false);
+  assert.equal(after(10).rejects(1e6, 1), false);
+  assert.equal(after(10, 0, 10).rejects(1e6, 1), false);
+});
+
+test('for one timeout after a rejection, a write may wait for an eighth of it', () => {
+  const { rejects } = after(1024, 1024);
+  assert.deepEqual([rejects(4097, 4), rejects(512, 4), rejects(513, 4)], [true, false, true]);
+  assert.equal(rejects(513, 4, 4 * SECOND_US), false);
+  assert.equal(rejects(513, 4, 4 * SECOND_US - 1), true);
+});
+
+test('a second without a queue or a rejection ends the backlog', () => {
+  const { forecast, nowUs, rejects } = after(10, 10);
+  assert.equal(rejects(1e6, 1, SECOND_US / 2), true);
+  assert.equal(forecast.onQueued(nowUs + 1.5 * SECOND_US - 1, true), false);
+  assert.equal(forecast.onQueued(nowUs + 2.5 * SECOND_US - 1, true), true);
+  assert.equal(rejects(1e6, 1, 4 * SECOND_US), false);
+});

@@ -1,0 +1,193 @@
+// Decides when the write of a client is proposed. It waits as long as its caller would, and is rejected
+// only if it cannot be served in time. Its memory is bounded by the RPC layer's request budget.
+//
+// A write passes at once while the proposal window has space, and otherwise joins its connection's queue.
+// A rejected write is in no log, and is safe to retry. The member's own proposals, such as the revocation
+// of an expired lease, never wait here. The request timeout restarts whenever an earlier proposal is applied,
+// so it ends only a request that has stalled.
+
+import { Code, Errors, type EtcdError, etcdError } from '../../base/errors.js';
+import type { TimerHandle, Timers } from '../../host/host.js';
+import type { RunningClock } from '../../host/running-clock.js';
+import {
+  type ProposalBatch,
+  ProposalWindow,
+  type ProposalWindowPorts,
+  WINDOW_GROWTH_MS,
+} from './proposal-window.js';
+import { WaitForecast } from './wait-forecast.js';
+import { WriteQueue } from './write-queue.js';
+
+/** A proposal that no leader took within its time: gRPC's words, not etcd's. */
+export const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadline exceeded');
+/** The request is in no log, and never will be. */
+export const ABANDONED = etcdError(Code.canceled, 'context canceled');
+
+/** A queued write needs this many times the current latency of a proposal before its deadline. */
+const LATENCY_MARGIN = 1.5;
+/** Queued writes whose callers have left may keep this part of the memory for requests. */
+const ABANDONED_SHARE = 1 / 8;
+
+export interface WriteCaller {
+  /** Identifies the client's connection. The member's own proposals have none. */
+  readonly source?: object | undefined;
+  isAbandoned?(): boolean;
+}
+
+export interface Write {
+  readonly caller: WriteCaller | undefined;
+  readonly sizeBytes: number;
+  /** The caller's; Infinity if it has none. */
+  readonly deadlineUs: number;
+  /** Its arrival, on the running clock. */
+  readonly runningSinceUs: number;
+}
+
+export interface AdmissionPorts extends ProposalWindowPorts {
+  readonly nowUs: () => number;
+  readonly running: Pick<RunningClock, 'at'>;
+  readonly timers: Pick<Timers, 'after'>;
+  readonly timeoutMs: number;
+  /** Something waits to be flushed at the end of this turn. */
+  readonly scheduleTurn: () => void;
+}
+
+/** The entries that Raft gets with the next flush. */
+export interface NextBatch<Item> {
+  count(): number;
+  sizeBytes(): number;
+  add(write: Item): void;
+  /** The write will not be added. */
+  fail(write: Item, error: EtcdError): void;
+}
+
+export class WriteAdmission<Item extends Write> {
+  private readonly ports: AdmissionPorts;
+  private readonly batch: NextBatch<Item>;
+  private readonly window: ProposalWindow;
+  private readonly forecast = new WaitForecast();
+  private readonly writes: WriteQueue<Item>;
+  private readonly priorityWrites: WriteQueue<Item>;
+  private fillTimer: TimerHandle | undefined;
+  /** The ordinal of the last applied proposal, and when that was on the running clock. */
+  private appliedId = 0;
+  private progressUs = Number.NEGATIVE_INFINITY;
+
+  constructor(ports: AdmissionPorts, batch: NextBatch<Item>) {
+    this.ports = ports;
+    this.batch = batch;
+    this.window = new ProposalWindow(ports);
+    const queuePorts = {
+      failureOf: (write: Item) => this.failureOf(write),
+      fail: batch.fail,
+      sweepBytes: ports.requestsBytesMax * ABANDONED_SHARE,
+    };
+    this.writes = new WriteQueue(queuePorts);
+    this.priorityWrites = new WriteQueue(queuePorts);
+  }
+
+  get queuedCount(): number {
+    return this.writes.size + this.priorityWrites.size;
+  }
+
+  /** HOT: bench/load put. A write with priority precedes all queued writes that have none. */
+  submit(write: Item, hasPriority: boolean): void {
+    const nowUs = this.ports.nowUs();
+    const source = write.caller?.source;
+    if (write.deadlineUs <= nowUs) this.batch.fail(write, DEADLINE_EXCEEDED);
+    else if (source === undefined || (this.queuedCount === 0 && this.hasRoom()))
+      this.batch.add(write);
+    else if (hasPriority) this.priorityWrites.add(source, write);
+    else if (this.rejects(source, write.deadlineUs)) this.batch.fail(write, Errors.tooManyRequests);
+    else {
+      if (this.forecast.onQueued(nowUs, this.writes.size === 0)) this.window.forgetLatency();
+      this.writes.add(source, write);
+    }
+    this.ports.scheduleTurn();
+  }
+
+  /** HOT: bench/load put. If true, the caller must reject the write. */
+  rejects(source: object, deadlineUs: number): boolean {
+    if (this.writes.size === 0) return false;
+    const nowUs = this.ports.nowUs();
+    return this.forecast.rejects(this.writes.countAhead(source), nowUs, deadlineUs - nowUs);
+  }
+
+  /** Moves queued writes to the next batch while the window has space. */
+  fill(): void {
+    while (this.queuedCount > 0 && this.hasRoom()) this.addNext();
+    if (this.queuedCount === 0) return;
+    // Across a slow disk or link, no other event would let the window grow.
+    this.fillTimer ??= this.ports.timers.after(WINDOW_GROWTH_MS, () => {
+      this.fillTimer = undefined;
+      this.ports.scheduleTurn();
+    });
+  }
+
+  onProposed(batch: ProposalBatch): void {
+    this.window.add(batch);
+  }
+
+  /** HOT: bench/load put. `id` is the ordinal of a request ID. */
+  onApplied(id: number): void {
+    const nowUs = this.ports.nowUs();
+    if (!this.window.onApplied(id, nowUs)) return;
+    this.appliedId = id;
+    this.progressUs = this.ports.running.at(nowUs);
+    this.forecast.onApplied();
+  }
+
+  /** What has been proposed so far is applied or lost. */
+  onTermEnded(): void {
+    this.window.clear();
+  }
+
+  /** When a request that has waited since `runningUs` times out, unless a proposal is applied. */
+  timeoutFrom(runningUs: number): number {
+    return Math.max(runningUs, this.progressUs) + this.ports.timeoutMs * 1000;
+  }
+
+  /** Whether earlier proposals than this one are still being applied. */
+  isApproaching(id: number, runningUs: number): boolean {
+    return id > this.appliedId && runningUs < this.timeoutFrom(Number.NEGATIVE_INFINITY);
+  }
+
+  tick(nowUs: number): void {
+    this.forecast.tick(nowUs);
+    this.priorityWrites.expire();
+    this.writes.expire();
+    if (this.writes.size > 0) this.forecast.onQueued(nowUs, false);
+    const waitedUs = nowUs - this.window.sinceUs;
+    const runningUs = this.ports.running.at(nowUs);
+    if (this.timeoutFrom(runningUs - waitedUs) <= runningUs) this.window.clear();
+    // If the whole window was lost on its way to the leader, only a later proposal can show that.
+    if (this.batch.count() === 0) this.addNext();
+  }
+
+  /** Fails the queued writes. */
+  stop(): void {
+    this.fillTimer?.cancel();
+    this.priorityWrites.dropAll(() => Errors.stopped);
+    this.writes.dropAll(() => Errors.stopped);
+  }
+
+  private hasRoom(): boolean {
+    return this.window.hasRoom(this.batch.count(), this.batch.sizeBytes(), this.ports.nowUs());
+  }
+
+  private addNext(): void {
+    const write = this.priorityWrites.take() ?? this.writes.take();
+    if (write !== undefined) this.batch.add(write);
+  }
+
+  /** HOT: bench/load put. */
+  private failureOf({ caller, deadlineUs, runningSinceUs }: Item): EtcdError | undefined {
+    if (caller?.isAbandoned?.()) return ABANDONED;
+    const nowUs = this.ports.nowUs();
+    const isStalled = this.timeoutFrom(runningSinceUs) <= this.ports.running.at(nowUs);
+    if (deadlineUs <= nowUs || isStalled) return DEADLINE_EXCEEDED;
+    if (deadlineUs - nowUs >= LATENCY_MARGIN * this.window.latencyUs) return undefined;
+    this.forecast.onRejected(nowUs);
+    return Errors.tooManyRequests;
+  }
+}
