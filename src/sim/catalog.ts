@@ -4,6 +4,7 @@
 import type { Seam } from './simulated-member.js';
 import { simulate } from './simulation.js';
 import { simulateBackup } from './suites/backup-simulation.js';
+import { simulateBursts } from './suites/burst-simulation.js';
 import { simulateClusterLeases } from './suites/cluster-leases.js';
 import { simulateCluster } from './suites/cluster-simulation.js';
 import { simulateDamage } from './suites/damage-simulation.js';
@@ -77,6 +78,10 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
   '--pauses': {
     about: 'pauses of any members for 1 to 60 s, which requests with time left must survive',
     run: simulatePauses,
+  },
+  '--bursts': {
+    about: 'thousands of writes at once, with slow disks and a change of leader',
+    run: simulateBursts,
   },
   '--harm': {
     about: 'one fault with and without --fast-failover, which must do no more harm',

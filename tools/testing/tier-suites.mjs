@@ -32,6 +32,7 @@ const SEEDS = {
   '--cluster': 16,
   '--sessions': 6,
   '--stalls': 8,
+  '--bursts': 4,
   '--false-alarms': 1,
   '--damage': 12,
   '--scaling': 12,
