@@ -18,7 +18,7 @@ import {
   type StatusCode,
   TENANT_NO_SPACE,
 } from '../../base/errors.js';
-import { TENANT_BATCH_MS } from '../../base/limits.js';
+import { REQUESTS_RESUMED_PER_TURN, TENANT_BATCH_MS } from '../../base/limits.js';
 import { requestTimeoutMs } from '../../config/member-options.js';
 import type { TimerHandle } from '../../host/host.js';
 import { runningClock } from '../../host/running-clock.js';
@@ -35,9 +35,6 @@ import {
 } from '../../server/state/tenant-usage.js';
 import { newRangeRequest, type PutRequest, type RequestOp } from '../../wire/gen/etcdserverpb.js';
 import type { ApiServer } from '../server-views.js';
-
-/** Writes of one tenant that wait for a quota decision. */
-const TENANT_WRITES_WAITING_MAX = 2048;
 
 /** Reports how an admitted write ended. It may be called more than once. */
 export type Release = (code: StatusCode) => void;
@@ -65,7 +62,8 @@ export class Quota {
   private valueBytesMax = 0;
   private inFlightCount = 0;
   private isRetryDue = false;
-  private readonly waiting: Write[] = [];
+  /** Oldest first. The tenant's share of the request budget bounds them. */
+  private readonly waiting = new Set<Write>();
   private isDrainDue = false;
 
   constructor(server: ApiServer) {
@@ -75,11 +73,15 @@ export class Quota {
 
   /** Calls `run`, now or later, or fails the call. */
   admit(write: Write): void {
-    const { tenant, call, operation, run } = write;
+    const { tenant, operation, run } = write;
     const size = costOf(operation, ({ key, value }) => usageOfKey(tenant, key, value.length));
     if (size.keys + size.leases === 0) run(() => undefined);
-    else if (this.waiting.length >= TENANT_WRITES_WAITING_MAX) call.fail(Errors.tooManyRequests);
-    else if (this.waiting.length > 0 || !this.decide(write, false)) this.waiting.push(write);
+    else if (this.waiting.size > 0 || !this.decide(write, false)) this.wait(write);
+  }
+
+  private wait(write: Write): void {
+    this.waiting.add(write);
+    write.call.onCancel(() => this.waiting.delete(write));
   }
 
   /** False: the write must wait for the next `drain`. */
@@ -117,7 +119,7 @@ export class Quota {
       // The client may have freed space, or root raised the limit, through another member.
       this.server.read((error) => {
         if (error !== undefined) write.call.fail(error);
-        else if (!write.call.isOver() && !this.decide(write, true)) this.waiting.push(write);
+        else if (!write.call.isOver() && !this.decide(write, true)) this.wait(write);
       });
     }
     return true;
@@ -171,18 +173,22 @@ export class Quota {
   }
 
   private drainLater(): void {
-    if (this.isDrainDue || this.waiting.length === 0) return;
+    if (this.isDrainDue || this.waiting.size === 0) return;
     this.isDrainDue = true;
-    this.server.host.timers.endOfTurn(() => this.drain());
+    this.server.host.timers.after(0, () => this.drain());
   }
 
   private drain(): void {
     this.isDrainDue = false;
-    while (this.waiting.length > 0) {
-      const [write] = this.waiting;
+    let decisionsLeft = REQUESTS_RESUMED_PER_TURN;
+    for (const write of this.waiting) {
       if (!this.server.isRunning()) write.call.fail(Errors.stopped);
+      else if (decisionsLeft-- === 0) {
+        this.drainLater();
+        return;
+      }
       if (!write.call.isOver() && !this.decide(write, false)) return;
-      this.waiting.shift();
+      this.waiting.delete(write);
     }
   }
 
