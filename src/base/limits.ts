@@ -12,8 +12,6 @@ export const TXN_OPS_MAX_DEFAULT = 128;
 /** A member with more committed but unapplied entries is behind (etcd: maxGapBetweenApplyAndCommitIndex). */
 export const APPLY_BACKLOG_ENTRIES_MAX = 5000;
 
-/** Increments of counters that may wait at once. */
-export const PROPOSALS_WAITING_MAX = 20_000;
 /** Rejected and paced calls are batched over this time, which slows clients that retry at once. */
 export const TENANT_BATCH_MS = 10;
 /** The records that a usage count reads in one event-loop iteration. */

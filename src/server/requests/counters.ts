@@ -17,11 +17,11 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { fail } from '../../base/assert.js';
 import { addToCounter, parseCounter } from '../../base/counter-value.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { PROPOSALS_WAITING_MAX } from '../../base/limits.js';
 import type { MemberId, Revision } from '../../base/units.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
 import { runningClock } from '../../host/running-clock.js';
+import { callBytesOf } from '../../rpc/request-budget.js';
 import { counterSwap, swappedKey } from '../../wire/counter-swap.js';
 import { encodeTxnRequest, type TxnRequest } from '../../wire/gen/etcdserverpb.js';
 import { decodeKeyValue } from '../../wire/gen/mvccpb.js';
@@ -35,6 +35,8 @@ import { ABANDONED } from './write-admission.js';
 
 /** A counter remembers the members that contend for it for this long after its last use. */
 const COUNTER_IDLE_MS = 500;
+/** The increments of one swap are answered in one event-loop iteration. */
+const SWAP_INCREMENTS_MAX = 20_000;
 
 export interface Increment {
   readonly delta: bigint;
@@ -84,7 +86,9 @@ export class Counters {
 
   /** `done` may run before this returns. */
   increment(key: string, increment: Increment): void {
-    if (this.pendingCount >= PROPOSALS_WAITING_MAX) {
+    // An increment stays here after its caller has left, when the request budget no longer counts it.
+    const { heldRequestsBytes } = this.server.options;
+    if (this.pendingCount * callBytesOf(heldRequestsBytes) >= heldRequestsBytes) {
       increment.done(Errors.tooManyRequests);
       return;
     }
@@ -183,7 +187,7 @@ class CounterQueue {
   private takeBatch(): Queued[] {
     const nowUs = runningClock(this.server.host).monotonicUs();
     const batch: Queued[] = [];
-    for (const queued of this.waiting.splice(0)) {
+    for (const queued of this.waiting.splice(0, SWAP_INCREMENTS_MAX)) {
       const { increment, expiryUs } = queued;
       if (increment.isCancelled() || expiryUs <= nowUs) increment.done(NOT_APPLIED);
       else batch.push(queued);
