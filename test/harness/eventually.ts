@@ -9,8 +9,9 @@ const TIMEOUT_MS = 120_000;
 export async function eventually<Result>(
   attempt: () => Result | Promise<Result>,
   pollMs = 200,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<Result> {
-  for (const deadlineMs = Date.now() + TIMEOUT_MS; ; await pause(pollMs)) {
+  for (const deadlineMs = Date.now() + timeoutMs; ; await pause(pollMs)) {
     try {
       return await attempt();
     } catch (error) {

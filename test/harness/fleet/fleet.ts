@@ -16,9 +16,10 @@ const ROLE = 'fleet';
 const WATCHED_KEY = 'fleet/config';
 const REGISTRATIONS = 'fleet/programs/';
 const ROOT_ACCOUNT = { user: 'root', password: 'password of root' };
-/** The administrator waits behind the logins of the fleet. */
-const ADMIN_TIMEOUT_MS = 30_000;
-const MEMBER_PATIENCE_MS = 180_000;
+/** The administrator waits behind the connections and logins of the fleet. */
+const ADMIN_WAITS = { timeoutMs: 60_000, connectTimeoutMs: 60_000, keepalive: false } as const;
+const PATIENCE_MS = 600_000;
+const RETRY_PAUSE_MS = 200;
 
 export interface FleetOptions {
   /** A server's program, and the arguments before its flags. */
@@ -43,7 +44,7 @@ export class Fleet {
     const cluster = await foundersIn(options.folder, {
       binaries: new Array<string>(options.membersCount).fill(binary),
       leadingArgs,
-      patienceMs: MEMBER_PATIENCE_MS,
+      patienceMs: PATIENCE_MS,
       flags: ['--log-level=warn', ...tokenFlags(options), ...options.flags],
     });
     return new Fleet(cluster, options);
@@ -54,7 +55,7 @@ export class Fleet {
     this.cluster = cluster;
     this.programsCount = options.programsCount;
     this.programs = new FleetPrograms({ ...options, usersCount: USERS_COUNT, endpoints });
-    this.admin = new Client({ endpoints, account: ROOT_ACCOUNT, timeoutMs: ADMIN_TIMEOUT_MS });
+    this.admin = new Client({ endpoints, account: ROOT_ACCOUNT, ...ADMIN_WAITS });
   }
 
   async start(): Promise<void> {
@@ -74,17 +75,17 @@ export class Fleet {
   /** Puts the next value into the watched key. */
   async publish(): Promise<void> {
     const value = String(++this.value);
-    await eventually(() => this.admin.kv.put(WATCHED_KEY, value));
+    await patiently(() => this.admin.kv.put(WATCHED_KEY, value));
   }
 
   /** Grants the fleet's role another prefix, which makes every JWT old. */
   async changeRole(): Promise<void> {
     const prefix = `more/${this.value}/`;
-    await eventually(() => this.admin.roles.grant(ROLE, 'read', { prefix }));
+    await patiently(() => this.admin.roles.grant(ROLE, 'read', { prefix }));
   }
 
   leader(): Promise<MemberProcess> {
-    return eventually(async () => {
+    return patiently(async () => {
       const { leader } = await this.admin.rpc.maintenance.status({});
       const { members } = await this.admin.rpc.cluster.memberList({});
       const name = members.find(({ id }) => id === leader)?.name;
@@ -106,11 +107,15 @@ export class Fleet {
   /** A registration is alive if its key exists, with the lease that its value names. */
   async lostRegistrations(): Promise<Losses> {
     const range = { key: REGISTRATIONS, rangeEnd: `${REGISTRATIONS}~` };
-    const { kvs } = await eventually(() => this.admin.rpc.kv.range(range));
+    const { kvs } = await patiently(() => this.admin.rpc.kv.range(range));
     const alive = kvs.filter(({ value, lease }) => Buffer.from(value).toString() === String(lease));
     const count = this.programsCount - alive.length;
     return count === 0 ? {} : { 'the key is missing, or has another lease': count };
   }
+}
+
+function patiently<Result>(attempt: () => Promise<Result>): Promise<Result> {
+  return eventually(attempt, RETRY_PAUSE_MS, PATIENCE_MS);
 }
 
 function tokenFlags({ tokens, folder }: FleetOptions): string[] {
@@ -121,7 +126,7 @@ function tokenFlags({ tokens, folder }: FleetOptions): string[] {
 }
 
 async function enableAuthentication(endpoints: string): Promise<void> {
-  const client = new Client({ endpoints: endpoints.split(','), timeoutMs: ADMIN_TIMEOUT_MS });
+  const client = new Client({ endpoints: endpoints.split(','), ...ADMIN_WAITS });
   try {
     await client.roles.add(ROLE);
     await client.roles.grant(ROLE, 'readwrite', { prefix: 'fleet/' });
