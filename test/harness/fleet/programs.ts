@@ -32,7 +32,7 @@ export class FleetPrograms {
       const child = spawn(path, [...args, ...endpoints], {
         stdio: ['pipe', 'pipe', 'inherit'],
         // The programs share the cores with the members, so they should rarely collect garbage.
-        env: { GOGC: '200', ...process.env },
+        env: { GOGC: '400', ...process.env },
       });
       this.children.push(child);
       this.outputs.push(createInterface(child.stdout)[Symbol.asyncIterator]());
