@@ -69,9 +69,15 @@ const servers = {
 const run = describeRun(peer);
 console.log(`Measuring ${run}.`);
 const runs: Runs = {};
+const aborted: string[] = [];
 for (const name of names) {
   console.log(RUN_LABELS[name]);
-  runs[name] = await runFleet({ ...settings, ...servers[name] });
+  try {
+    runs[name] = await runFleet({ ...settings, ...servers[name] });
+  } catch (error) {
+    console.error(error);
+    aborted.push(`${name}: the run was aborted, and has no rows`);
+  }
 }
 printColumns(fleetTable(runs));
 console.log(`Total time: ${(process.uptime() / 60).toFixed(1)} min`);
@@ -79,6 +85,6 @@ if (values.publish) {
   writeFileSync(FLEET_PATH, `${JSON.stringify({ run, runs }, undefined, 2)}\n`);
   writeBenchmarkPages();
 }
-const missed = missedRequirements(runs);
+const missed = [...aborted, ...missedRequirements(runs)];
 console.log(missed.map((line) => `FAILED: ${line}`).join('\n') || 'passed');
 if (missed.length > 0) process.exitCode = 1;

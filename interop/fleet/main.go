@@ -27,9 +27,10 @@ import (
 const (
 	// Longer than a session, which clientv3 ends by itself.
 	patience    = 2 * time.Minute
-	startsMax   = 250
 	pollPause   = 50 * time.Millisecond
 	stalledText = "no progress within two minutes"
+	// Go etcd does not complete a fleet if a thousand programs start at a time.
+	startsMax = 50
 )
 
 var (

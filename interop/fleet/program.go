@@ -19,7 +19,8 @@ import (
 const (
 	watchedKey = "fleet/config"
 	// It also bounds the wait for a session's first renewal.
-	dialTimeout = 30 * time.Second
+	dialTimeout  = 30 * time.Second
+	startTimeout = 10 * time.Minute
 )
 
 // A part is a program's watch or session. It stays lost until the next start replaces it.
@@ -65,7 +66,7 @@ func (p *program) start() {
 }
 
 func (p *program) retry(attempt func(context.Context) error) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
 	for err := attempt(ctx); err != nil; err = attempt(ctx) {
 		if ctx.Err() != nil {
