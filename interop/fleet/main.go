@@ -34,10 +34,10 @@ const (
 )
 
 var (
-	first      = flag.Int("first", 0, "the number of the first program")
-	count      = flag.Int("count", 1, "the number of programs")
-	users      = flag.Int("users", 1, "the number of users that the programs share")
-	address    = regexp.MustCompile(`127\.0\.0\.1:\d+`)
+	first   = flag.Int("first", 0, "the number of the first program")
+	count   = flag.Int("count", 1, "the number of programs")
+	users   = flag.Int("users", 1, "the number of users that the programs share")
+	address = regexp.MustCompile(`127\.0\.0\.1:\d+`)
 )
 
 type losses map[string]int
