@@ -109,9 +109,8 @@ export class Wal {
   private readonly purger: SegmentPurge;
   private segments: SegmentName[];
   private tail: WalTail;
-  /** Oldest first; items before `queueHead` are gone. */
+  /** Oldest first. */
   private queue: Item[] = [];
-  private queueHead = 0;
   private queuedBytes = 0;
   /** A group or a cut is under way. */
   private busy = false;
@@ -384,8 +383,9 @@ export class Wal {
   /** Encodes queued appends until the group is full; what is complete goes to `acks`. */
   private encodeGroup(): void {
     const { encoder, queue } = this;
-    while (this.queueHead < queue.length) {
-      const item = queue[this.queueHead];
+    let doneCount = 0;
+    while (doneCount < queue.length) {
+      const item = queue[doneCount];
       if (item.snapshot !== undefined && !item.begun) {
         // It begins a group: see the head.
         if (encoder.end > 0) break;
@@ -395,14 +395,12 @@ export class Wal {
       if (!this.encodeEntries(item)) break;
       if (item.hardState !== undefined) this.noteState(item.hardState, item.isCommitDue);
       this.acks.push(item);
-      this.queueHead++;
+      doneCount++;
       // An own record ends its group.
       if (item.own) break;
     }
-    if (this.queueHead === queue.length) {
-      this.queue = [];
-      this.queueHead = 0;
-    }
+    // Under a steady load the queue is never empty, and must not keep the entries that it has written.
+    this.queue = queue.slice(doneCount);
     // A new commit alone is written only when the log is closed.
     const isLastGroup = this.closing && this.queue.length === 0;
     const worthIt = this.stateDue || encoder.end > 0 || isLastGroup;

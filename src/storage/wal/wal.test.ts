@@ -555,3 +555,19 @@ test('every write covers whole blocks, across segments and a restart', () => {
   assert.deepEqual(unaligned, []);
   assert.deepEqual(world.replayed().entries, entries({ from: 1, to: 300, term: 1, size: 1001 }));
 });
+
+test('a log that always has appends waiting keeps none that it has written', () => {
+  const world = new WalWorld();
+  const wal = world.create();
+  let index = 0;
+  let longest = 0;
+  const appendNext = () => {
+    if (index === 20) return;
+    const large = { type: 0, term: 1, index: ++index, data: new Uint8Array(600_000) };
+    wal.append({ entries: [large], hardState: undefined, snapshot: undefined }, appendNext);
+    longest = Math.max(longest, wal.queue.length);
+  };
+  for (let i = 0; i < 5; i++) appendNext();
+  world.time.runUntil(() => wal.backlogBytes() === 0);
+  assert.deepEqual([index, longest], [20, 5]);
+});
