@@ -3,7 +3,7 @@
 // a connection of its own. It prints its observations as JSON.
 //
 //	burst [-kind put|create|lock|get] [-count N] [-bytes N] [-connections N] [-timeout D]
-//	      [-rate N -seconds N] ENDPOINT...
+//	      [-rate N -seconds N] [-keys N] [-prefix TEXT] ENDPOINT...
 package main
 
 import (
@@ -12,6 +12,7 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -35,6 +36,7 @@ var (
 	timeout     = flag.Duration("timeout", 0, "deadline of a request; 0 for none")
 	rate        = flag.Int("rate", 0, "requests per second, instead of -count")
 	seconds     = flag.Int("seconds", 10, "duration of -rate")
+	keys        = flag.Int("keys", math.MaxInt, "number of different keys")
 	prefix      = flag.String("prefix", "burst/", "of the keys")
 )
 
@@ -92,7 +94,7 @@ func connect(endpoint string) *clientv3.Client {
 }
 
 func send(ctx context.Context, client *clientv3.Client, number int, value string) (err error) {
-	key := fmt.Sprint(*prefix, number)
+	key := fmt.Sprint(*prefix, number%*keys)
 	isNew := clientv3.Compare(clientv3.ModRevision(key), "=", 0)
 	put, get := clientv3.OpPut(key, value), clientv3.OpGet(key)
 	switch *kind {

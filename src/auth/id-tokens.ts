@@ -4,7 +4,7 @@
 import { decodeBase64 } from '../base/base64.js';
 import { fromUtf8 } from '../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError } from '../base/errors.js';
-import { REQUESTS_HELD_BYTES_MAX } from '../base/limits.js';
+import { CALL_OVERHEAD_BYTES, REQUESTS_HELD_BYTES_MAX } from '../base/limits.js';
 import { LinkedQueue } from '../base/linked-queue.js';
 import type { Logger } from '../base/log.js';
 import { RecentMap } from '../base/recent-map.js';
@@ -35,7 +35,6 @@ const VERIFICATIONS_MAX = 4096;
 const WAITING_PART = 1 / 2;
 const CACHE_PART = 1 / 4;
 /** Without the token. */
-const CALL_BYTES = 2048;
 const CACHE_ENTRY_BYTES = 400;
 const TOKEN_CHARS_MAX = 16_384;
 /** A cached token is verified again after this time, because its key may have been withdrawn. */
@@ -144,7 +143,7 @@ export class IdTokens {
       done(Errors.tooManyRequests);
       return;
     }
-    this.waitingBytes += token.length + CALL_BYTES;
+    this.waitingBytes += token.length + CALL_OVERHEAD_BYTES;
     const waiting = this.waiting.get(token) ?? [];
     if (waiting.push(done) > 1) return;
     this.waiting.set(token, waiting);
@@ -157,7 +156,7 @@ export class IdTokens {
     this.verifyOnHost(token, (result) => {
       const waiting = this.waiting.get(token) ?? [];
       this.waiting.delete(token);
-      this.waitingBytes -= waiting.length * (token.length + CALL_BYTES);
+      this.waitingBytes -= waiting.length * (token.length + CALL_OVERHEAD_BYTES);
       this.verifications--;
       const nextToken = this.queued.shift();
       if (nextToken !== undefined) this.startVerification(nextToken);

@@ -13,6 +13,7 @@
 import { latin1, utf8 } from '../base/bytes.js';
 import { bcryptUnits, type CostAccount, charge } from '../base/cost.js';
 import { type EtcdError, Errors } from '../base/errors.js';
+import { CALL_OVERHEAD_BYTES } from '../base/limits.js';
 import type { Host } from '../host/host.js';
 import { PasswordOrder, type Waiting } from './password-order.js';
 import {
@@ -78,8 +79,6 @@ const NAME_BYTES_MAX = 128;
 const REPETITION_DELAY_MS = 100;
 /** A lookup and its proposal take about 20 µs. */
 const LOOKUPS_PER_SLICE = 512;
-/** A waiting call and its place here, without the request. */
-const CALL_BYTES = 2048;
 /** A burst with one password is over after a single bcrypt, so it may exceed `waitingBytesMax` for this long. */
 const BURST_MS = 1000;
 /** For this long after a refusal, an excess is not a burst. */
@@ -126,7 +125,11 @@ export class PasswordQueue {
   }
 
   private enqueue(work: Work, { from, requestBytes }: Sender, key: string): { cancel(): void } {
-    const request = this.order.add(work, { from, key, sizeBytes: CALL_BYTES + requestBytes });
+    const request = this.order.add(work, {
+      from,
+      key,
+      sizeBytes: CALL_OVERHEAD_BYTES + requestBytes,
+    });
     this.scheduleShedding();
     return {
       cancel: () => {

@@ -2,18 +2,19 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { grpcFields } from '../../test/doubles/raw-http2.js';
 import { RpcWorld } from '../../test/doubles/rpc-world.js';
 import { callLocally } from './grpc/local-call.js';
-import { RequestBudget } from './request-budget.js';
+import { Flows, RequestBudget } from './request-budget.js';
 
 const MIB = 1_048_576;
 const WAIT = '/test.Test/Wait';
 const ECHO = '/test.Test/Echo';
 
 function fill(budget, sizeBytes = 0) {
-  const flow = { bytes: 0 };
+  const flow = new Flows(budget).of({ kind: 'unary' });
   let count = 0;
-  for (; budget.fits(flow, sizeBytes); count++) budget.add(flow, budget.callBytes + sizeBytes);
+  for (; budget.fits(flow, sizeBytes); count++) budget.add(flow, flow.callBytes + sizeBytes);
   return count;
 }
 
@@ -24,9 +25,14 @@ test('one flow gets four fifths of the budget, and the next four fifths of the r
   assert.equal(fill(new RequestBudget(512 * MIB)), 104_857);
 });
 
+test('a light method is charged only its requests', () => {
+  const flows = new Flows(new RequestBudget(64 * MIB));
+  assert.equal(flows.of({ kind: 'unary', isLight: true }).callBytes, 0);
+});
+
 test("a flow's first call passes if it fits, is small, or is alone", () => {
   const budget = new RequestBudget(10_000);
-  const fits = (sizeBytes) => budget.fits({ bytes: 0 }, sizeBytes);
+  const fits = (sizeBytes) => budget.fits({ bytes: 0, callBytes: 2048 }, sizeBytes);
   assert.equal(fits(20_000), true);
   budget.add({ bytes: 0 }, 5000);
   assert.deepEqual([2952, 2953].map(fits), [true, false]);
@@ -49,6 +55,17 @@ test('a flood leaves memory for other methods and connections, and returns all o
   assert.equal(flood.field(401, 'grpc-status'), '0');
   for (const call of waiting) call.respond(new Uint8Array());
   assert.equal(world.grpc.requests.bytes, 0);
+});
+
+test('a call is charged from its headers on', () => {
+  const world = new RpcWorld({ grpc: { requestsBytesMax: 100 * 2048 } });
+  const raw = world.raw().open();
+  for (let i = 0; i < 81; i++) raw.headers(1 + 2 * i, grpcFields(ECHO));
+  world.settle();
+  assert.deepEqual(
+    [raw.field(159, 'grpc-status'), raw.field(161, 'grpc-status')],
+    [undefined, '2'],
+  );
 });
 
 test('local calls have a flow for each connection too', () => {

@@ -5,22 +5,33 @@
 // other connections, and health checks on the same one, are still served.
 
 import { CALL_OVERHEAD_BYTES, CALLS_HELD_MAX, SMALL_REQUEST_BYTES } from '../base/limits.js';
+import type { GrpcMethod } from './server-call.js';
 
 /** A single flow can take four fifths of the budget. */
 const FREE_FACTOR = 4;
 
 export interface Flow {
   bytes: number;
+  /** What each of its calls is charged besides the request. */
+  readonly callBytes: number;
 }
 
 /** The flows of one connection. */
 export class Flows {
-  private readonly byMethod = new Map<object, Flow>();
+  private readonly budget: RequestBudget;
+  private readonly byMethod = new Map<GrpcMethod, Flow>();
 
-  of(method: object): Flow {
+  constructor(budget: RequestBudget) {
+    this.budget = budget;
+  }
+
+  /** A client stream has none. */
+  of(method: GrpcMethod): Flow | undefined {
+    if (method.kind === 'stream') return undefined;
     let flow = this.byMethod.get(method);
     if (flow === undefined) {
-      flow = { bytes: 0 };
+      const isLight = method.kind === 'unary' && method.isLight;
+      flow = { bytes: 0, callBytes: isLight ? 0 : callBytesOf(this.budget.bytesMax) };
       this.byMethod.set(method, flow);
     }
     return flow;
@@ -34,17 +45,15 @@ export function callBytesOf(budgetBytes: number): number {
 
 export class RequestBudget {
   readonly bytesMax: number;
-  readonly callBytes: number;
   bytes = 0;
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax;
-    this.callBytes = callBytesOf(bytesMax);
   }
 
   /** HOT: bench/micro/grpc. Whether the flow may have one more call with a request of this size. */
   fits(flow: Flow, requestBytes: number): boolean {
-    const freeBytes = this.bytesMax - this.bytes - this.callBytes - requestBytes;
+    const freeBytes = this.bytesMax - this.bytes - flow.callBytes - requestBytes;
     if (flow.bytes > 0) return flow.bytes <= FREE_FACTOR * freeBytes;
     // The number of connections bounds these.
     return freeBytes >= 0 || this.bytes === 0 || requestBytes <= SMALL_REQUEST_BYTES;

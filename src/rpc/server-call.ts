@@ -182,10 +182,16 @@ export type UnaryRun = (call: ServerCall, request: Uint8Array) => void;
 export type StreamRun = (call: ServerCall) => void;
 
 /** Asked before the request is read: why it would be refused anyway, whatever it says. */
-export type EarlyRefusal = (call: ServerCall) => EtcdError | undefined;
+type EarlyRefusal = (call: ServerCall) => EtcdError | undefined;
+
+export interface UnaryOptions {
+  readonly refuses?: EarlyRefusal;
+  /** Its calls wait with little but their headers, which have their own bound. Only the request is charged. */
+  readonly isLight?: boolean;
+}
 
 export type GrpcMethod =
-  | { readonly kind: 'unary'; readonly run: UnaryRun; readonly refuses?: EarlyRefusal }
+  | ({ readonly kind: 'unary'; readonly run: UnaryRun } & UnaryOptions)
   /** One message from the client, then its half-close; then the handler answers with many. */
   | { readonly kind: 'server-stream'; readonly run: UnaryRun }
   | { readonly kind: 'stream'; readonly run: StreamRun };
@@ -195,8 +201,8 @@ export class GrpcMethods {
   private readonly methods = new Map<string, GrpcMethod>();
   private readonly services = new Set<string>();
 
-  unary(path: string, run: UnaryRun, refuses?: EarlyRefusal): void {
-    this.add(path, { kind: 'unary', run, ...(refuses === undefined ? {} : { refuses }) });
+  unary(path: string, run: UnaryRun, options: UnaryOptions = {}): void {
+    this.add(path, { ...options, kind: 'unary', run });
   }
 
   serverStream(path: string, run: UnaryRun): void {

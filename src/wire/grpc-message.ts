@@ -35,7 +35,7 @@ export interface MessageSink {
   /** The connection holds too many unfinished messages; nothing more is read. */
   onOverfull(): void;
   /** If it returns false, the rest of a message gets no credit until the next `askForRest`. */
-  mayAskForRest?(lengthBytes: number): boolean;
+  mayAskForRest?(lengthBytes: number, bufferBytes: number): boolean;
 }
 
 /** If bytes [start, end) are exactly one message: its length, else -1. */
@@ -248,7 +248,7 @@ export class MessageReader {
   /** Makes sure that the other side may send the rest of an incomplete message. */
   askForRest(): void {
     if (this.isStopped || this.message === undefined || this.grant === 'waiting') return;
-    if (this.sink.mayAskForRest?.(this.length) === false) return;
+    if (this.sink.mayAskForRest?.(this.length, this.message.length) === false) return;
     if (this.grant === 'granted' || this.length + PREFIX_BYTES <= HTTP2_STREAM_WINDOW_BYTES) {
       this.stream.grant(this.length - this.filled);
     } else if (this.grants.ask(this, this.length)) {

@@ -2,10 +2,10 @@
 // decoder and the backpressure.
 
 import type {
-  EarlyRefusal,
   GrpcMethods,
   ServerCall,
   StreamRun,
+  UnaryOptions,
   UnaryRun,
 } from '../../rpc/server-call.js';
 import type { MethodTypes } from '../../wire/gen/method-types.js';
@@ -22,7 +22,7 @@ export type Handler<Request = object> = (
 
 type RequestHandler<Request> =
   | Handler<Request>
-  | { readonly run: Handler<Request>; readonly refuses: EarlyRefusal };
+  | ({ readonly run: Handler<Request> } & UnaryOptions);
 
 /** A handler for each method of these services; by default, of all. */
 export type Handlers<Service extends string = string> = {
@@ -49,7 +49,7 @@ function register(
   record: MethodRecord,
   handler: RequestHandler<object>,
 ): void {
-  const { run, refuses } = 'run' in handler ? handler : { run: handler, refuses: undefined };
+  const { run, ...options } = 'run' in handler ? handler : { run: handler };
   const {
     path,
     request: { decode },
@@ -62,7 +62,7 @@ function register(
     methods.unary(
       path,
       record.backpressure === 'wait' ? withBackpressure(guarded) : guarded,
-      refuses,
+      options,
     );
   }
 }

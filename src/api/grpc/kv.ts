@@ -81,7 +81,7 @@ export function kvHandlers(server: KvServer): Handlers<'KV'> {
     withRequest(fields, call, userOf(server, call));
   const kv = new KvService(server);
   return {
-    'KV.Range': (call, request) => kv.range(call, request),
+    'KV.Range': { run: (call, request) => kv.range(call, request), isLight: true },
     'KV.DeleteRange': (call, request, bytes) => kv.deleteRange(call, request, bytes),
     'KV.Txn': (call, request, bytes) => kv.txn(call, request, bytes),
     'KV.Compact': (call, request, bytes) => kv.compact(call, request, bytes),

@@ -62,15 +62,16 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   /** Without a gate, responses pass by reference to a caller that bounds its own calls. */
   protected gate: Gate;
   protected over = false;
-  /** Of a unary call or a server stream. It is charged from `keep` to `end`. */
+  /** Of a unary call or a server stream. It is charged until `end`. */
   request: Uint8Array | undefined = undefined;
   /** `admit` has run. `report` is set only if it also succeeded. */
   protected isObserved = false;
   protected report: CallObserver | undefined = undefined;
   protected drainListener: (() => void) | undefined = undefined;
 
-  /** Set by `charge`. */
-  private flow: Flow | undefined = undefined;
+  /** Undefined for a client stream, whose messages flow control bounds. */
+  private readonly flow: Flow | undefined;
+  private chargedBytes = 0;
   private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
   /** 0 unless the call is unary and slow calls are logged. */
   startedUs = 0;
@@ -82,7 +83,8 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   private roomListener: (() => void) | undefined = undefined;
   private lists: Set<unknown>[] | undefined = undefined;
 
-  constructor(server: CallServer, gate: Gate, deadlineUs: number) {
+  constructor(server: CallServer, gate: Gate, deadlineUs: number, flow: Flow | undefined) {
+    this.flow = flow;
     this.server = server;
     this.gate = gate;
     this.deadlineUs = deadlineUs;
@@ -101,18 +103,28 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   protected abstract onEnded(): void;
 
   /**
-   * HOT: bench/micro/grpc. Charges the call to the request budget, once, or rejects it unread and
-   * returns false. It also fails if a request of `sizeBytes` does not fit.
+   * HOT: bench/micro/grpc. Charges the call and `sizeBytes` of its request, instead of any earlier charge.
+   * If they do not fit, it rejects the call unread and returns false.
    */
-  protected charge(this: this & RunningCall, flow: Flow, sizeBytes: number): boolean {
-    const { requests } = this.server;
-    if (!requests.fits(flow, sizeBytes)) {
-      this.rejectUnread(Errors.tooManyRequests, sizeBytes);
-      return false;
-    }
-    if (this.flow === undefined) requests.add(flow, requests.callBytes);
-    this.flow = flow;
-    return true;
+  protected charge(this: this & RunningCall, sizeBytes: number): boolean {
+    const { flow } = this;
+    if (flow === undefined) return true;
+    this.setCharge(0);
+    const fits = this.server.requests.fits(flow, sizeBytes);
+    if (fits) this.setCharge(flow.callBytes + sizeBytes);
+    else this.rejectUnread(Errors.tooManyRequests, sizeBytes);
+    return fits;
+  }
+
+  /** The same for a request that the server has asked for, and must not reject. */
+  protected chargeInvited(sizeBytes: number): void {
+    this.setCharge((this.flow?.callBytes ?? 0) + sizeBytes);
+  }
+
+  private setCharge(chargedBytes: number): void {
+    if (this.flow === undefined) return;
+    this.server.requests.add(this.flow, chargedBytes - this.chargedBytes);
+    this.chargedBytes = chargedBytes;
   }
 
   protected rejectUnread(this: this & RunningCall, error: EtcdError, sizeBytes: number): void {
@@ -121,12 +133,6 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     report?.received(sizeBytes);
     this.fail(error);
     report?.refused(error.code, error.message);
-  }
-
-  /** HOT: bench/micro/grpc. Follows `charge`. */
-  protected keep(request: Uint8Array, flow: Flow): void {
-    this.server.requests.add(flow, request.length);
-    this.request = request;
   }
 
   /** HOT: bench/micro/grpc. Runs the observer and the interceptor. Returns whether the handler may run. */
@@ -154,18 +160,13 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
 
   chargeTo(share: CallShare): void {
     if (this.over || this.share !== undefined) return;
-    if (!share.requests.fits(this.chargedBytes())) {
+    if (!share.requests.fits(this.chargedBytes)) {
       this.fail(Errors.tooManyRequests);
       return;
     }
-    share.requests.add(this.chargedBytes());
+    share.requests.add(this.chargedBytes);
     this.share = share;
     this.useBudgetsOf(share);
-  }
-
-  private chargedBytes(): number {
-    if (this.flow === undefined) return 0;
-    return this.server.requests.callBytes + (this.request?.length ?? 0);
   }
 
   backlogBytes(): number {
@@ -302,11 +303,10 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   protected end(code: StatusCode, message: string, rejectedFor?: RejectionReason): void {
     this.over = true;
     const { server, request } = this;
-    const chargedBytes = this.chargedBytes();
     if (this.startedUs > 0 && request) server.slowCalls?.ended(this, request, this.startedUs);
     server.options.meter?.ended(this, code, this.nowUs());
-    this.share?.requests.add(-chargedBytes);
-    if (this.flow !== undefined) server.requests.add(this.flow, -chargedBytes);
+    this.share?.requests.add(-this.chargedBytes);
+    this.setCharge(0);
     if (this.lists !== undefined) for (const calls of this.lists) calls.delete(this);
     this.onEnded();
     this.release();

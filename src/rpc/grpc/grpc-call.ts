@@ -96,7 +96,8 @@ export class Http2ServerCall
     method: GrpcMethod,
     deadlineUs: number,
   ) {
-    super(session.server, method.kind === 'unary' ? session.answers : session.streams, deadlineUs);
+    const gate = method.kind === 'unary' ? session.answers : session.streams;
+    super(session.server, gate, deadlineUs, session.flows.of(method));
     this.session = session;
     this.stream = stream;
     this.head = head;
@@ -110,9 +111,10 @@ export class Http2ServerCall
     const encoding = this.head.encoding;
     if (encoding !== '' && encoding !== 'identity' && encoding !== 'gzip') {
       this.finish(Code.unimplemented, this.unknownEncoding());
-    } else if (this.method.kind === 'stream' && this.admit('stream')) {
-      this.method.run(this);
-    }
+    } else if (this.method.kind !== 'stream') {
+      // A busy client sends the headers of many calls before their messages.
+      this.charge(0);
+    } else if (this.admit('stream')) this.method.run(this);
     if (ended) this.onEnd();
   }
 
@@ -331,14 +333,13 @@ export class Http2ServerCall
     this.reader.receive(bytes, start, end);
   }
 
-  mayAskForRest(lengthBytes: number): boolean {
+  mayAskForRest(lengthBytes: number, bufferBytes: number): boolean {
     if (this.method.kind !== 'unary' || lengthBytes <= SMALL_REQUEST_BYTES) return true;
-    if (this.large === undefined) {
-      if (this.isRefusedUnread(lengthBytes)) return false;
-      if (!this.charge(this.session.flows.of(this.method), 0)) return false;
-      this.large = this.session.intake.begin(lengthBytes, () => this.reader?.askForRest());
-    }
-    return this.large.state !== 'waiting';
+    if (this.large?.state === 'invited') return true;
+    if (this.large === undefined && this.isRefusedUnread(lengthBytes)) return false;
+    if (!this.charge(bufferBytes)) return false;
+    this.large ??= this.session.intake.begin(lengthBytes, () => this.reader?.askForRest());
+    return this.large.state === 'invited';
   }
 
   onWindowNarrowed(): void {
@@ -376,13 +377,13 @@ export class Http2ServerCall
 
   /** HOT: bench/micro/grpc. Returns false if the call was rejected. */
   private take(request: Uint8Array): boolean {
-    const { flows, intake } = this.session;
+    const { intake } = this.session;
     const { length } = request;
-    const flow = flows.of(this.method);
     // A compressed request was invited with a smaller size.
     const isInvited = this.large?.state === 'invited' && this.large.sizeBytes === length;
-    if (!isInvited && !this.charge(flow, length)) return false;
-    this.keep(request, flow);
+    if (isInvited) this.chargeInvited(length);
+    else if (!this.charge(length)) return false;
+    this.request = request;
     if (length > SMALL_REQUEST_BYTES || this.large)
       this.large = intake.onArrived(length, this.large);
     return true;

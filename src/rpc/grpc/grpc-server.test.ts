@@ -413,7 +413,7 @@ test('a request that must be refused anyway is not even read', () => {
   const told: string[] = [];
   const observer = observerTo(told);
   const world = new RpcWorld({ grpc: { observer, intercept: () => assert.fail('it was read') } });
-  world.methods.unary('/test.Test/Full', assert.fail, () => Errors.tooManyRequests);
+  world.methods.unary('/test.Test/Full', assert.fail, { refuses: () => Errors.tooManyRequests });
   const raw = world.raw().open().call(1, '/test.Test/Full', 'a').call(3, '/test.Test/Full', 'b');
   world.settle();
   const refusal = 'grpc-status=2 grpc-message=etcdserver: too many requests';

@@ -179,7 +179,7 @@ export class GrpcServer {
 
   /** The flows of the local calls that have this source. */
   flowsOf(source: object): Flows {
-    const flows = this.localFlows.get(source) ?? new Flows();
+    const flows = this.localFlows.get(source) ?? new Flows(this.requests);
     this.localFlows.set(source, flows);
     return flows;
   }
@@ -256,7 +256,7 @@ class GrpcSession implements SocketOwner, CallSession {
   readonly answers: AnswerGate;
   readonly streams: AnswerGate;
   readonly rejections = new RejectionTrailers();
-  readonly flows = new Flows();
+  readonly flows: Flows;
   readonly intake: ConnectionIntake;
   private readonly web: HttpServer | undefined;
   private readonly webRequests: WebRequests | undefined;
@@ -270,6 +270,7 @@ class GrpcSession implements SocketOwner, CallSession {
     this.web = web;
     const { clock, timers, keepalive, concurrentStreamsMax } = server.options;
     const total = server.outputTotal;
+    this.flows = new Flows(server.requests);
     this.intake = new ConnectionIntake(server.intake, (isNarrow) =>
       this.socket.http2.setStreamWindow(isNarrow ? NARROW_WINDOW_BYTES : HTTP2_STREAM_WINDOW_BYTES),
     );

@@ -165,7 +165,8 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
     deadlineUs: number,
     method: GrpcMethod | undefined,
   ) {
-    super(server, options.gate, deadlineUs);
+    const flow = method && server.flowsOf(options.peer.address).of(method);
+    super(server, options.gate, deadlineUs, flow);
     this.path = path;
     this.options = options;
     this.method = method;
@@ -195,11 +196,9 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
     if (this.method?.kind === 'stream') {
       this.held.push(message);
       this.deliverHeld();
-    } else if (this.request === undefined && this.method !== undefined) {
-      const flow = this.server.flowsOf(this.source).of(this.method);
-      if (!this.charge(flow, message.length)) return;
-      this.keep(message, flow);
-      if (this.method.kind === 'unary' && this.admit('unary')) this.method.run(this, message);
+    } else if (this.request === undefined && this.charge(message.length)) {
+      this.request = message;
+      if (this.method?.kind === 'unary' && this.admit('unary')) this.method.run(this, message);
     }
   }
 

@@ -132,6 +132,14 @@ test('clients that stop in the middle of their requests delay the others by two 
   assert.equal(world.held.length, 1);
 });
 
+test('the beginnings of requests that wait are charged to the budget', () => {
+  const world = new World();
+  for (let i = 0; i < 600; i++) world.send(world.connected(), 1, 100_000);
+  assert.ok(world.codes.length > 200 && world.codes.length < 300, `${world.codes.length} fail`);
+  while (world.held.length > 0) world.respond();
+  assert.deepEqual([world.codes.length, world.grpc.requests.bytes], [600, 0]);
+});
+
 test('requests that have arrived keep their memory for as long as they wait', () => {
   const world = new World();
   for (let i = 0; i < 17; i++) world.send(world.connected(), 1, MIB);

@@ -23,8 +23,6 @@ export const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadl
 /** The request is in no log, and never will be. */
 export const ABANDONED = etcdError(Code.canceled, 'context canceled');
 
-/** A queued write needs this many times the current latency of a proposal before its deadline. */
-const LATENCY_MARGIN = 1.5;
 /** Queued writes whose callers have left may keep this part of the memory for requests. */
 const ABANDONED_SHARE = 1 / 8;
 
@@ -186,7 +184,7 @@ export class WriteAdmission<Item extends Write> {
     const nowUs = this.ports.nowUs();
     const isStalled = this.timeoutFrom(runningSinceUs) <= this.ports.running.at(nowUs);
     if (deadlineUs <= nowUs || isStalled) return DEADLINE_EXCEEDED;
-    if (deadlineUs - nowUs >= LATENCY_MARGIN * this.window.latencyUs) return undefined;
+    if (deadlineUs - nowUs >= this.window.latencyUs) return undefined;
     this.forecast.onRejected(nowUs);
     return Errors.tooManyRequests;
   }
