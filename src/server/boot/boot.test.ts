@@ -16,6 +16,7 @@ import {
 import { MemberOnVirtualTime } from '../../../test/harness/virtual/member-on-virtual-time.js';
 import { newMemberMetrics } from '../metrics/metrics.js';
 import { boot } from './boot.js';
+import { joinOptionsOf } from './self-join.js';
 
 const MARKER = `${PATHS.memberDir}/forced`;
 const VERDICT = `${PATHS.memberDir}/start-refused`;
@@ -135,13 +136,30 @@ test('a new log is renamed into place, but nothing next to --wal-dir is touched'
   }
 });
 
-test('an interrupted first start continues only with the same identity', () => {
-  const machine = new Machine();
-  const { localId } = machine.boot();
+test('an interrupted first start of a single member continues only with the same identity', () => {
+  const machine = new Machine([1]);
+  machine.boot();
   for (const options of [{ initialClusterToken: 'other' }, flagsOf([1, 2])])
     assert.match(machine.refusal(options).message, /used different flags/);
-  const second = { name: 'n2', advertisePeerUrls: [urlOf(2)] };
-  assert.match(machine.refusal(second).message, /used different flags/);
+  assert.match(machine.refusal({ name: 'x' }).message, /couldn't find local name/);
+  assert.equal(summaryOf(machine.boot()), 'new, 1 of 1 committed, 1 expected');
+});
+
+test('with other flags, an interrupted first start keeps its identity and waits for a leader', () => {
+  const machine = new Machine();
+  const { localId, clusterId } = machine.boot();
+  for (const options of [
+    { initialClusterToken: 'other' },
+    flagsOf([1, 2]),
+    { ...flagsOf([1]), ...FORCE },
+    { name: 'n2', advertisePeerUrls: [urlOf(2)] },
+    { name: 'x' },
+  ]) {
+    const booted = machine.boot(options);
+    assert.equal(summaryOf(booted), 'restart, 0 of 0 committed, 0 expected');
+    assert.deepEqual([booted.localId, booted.clusterId], [localId, clusterId]);
+    assert.equal(machine.lines.at(-1), 'waiting for a leader to send the membership');
+  }
   machine.peers[2] = { '/members': memberList([{ ...membersOf('1')[0], id: localId }]) };
   assert.equal(summaryOf(machine.boot()), 'new, 3 of 3 committed, 3 expected');
   assert.equal(summaryOf(machine.boot(FORCE)), 'new, 3 of 3 committed, 3 expected');
@@ -153,6 +171,17 @@ test('a joining member begins with an empty log, also after an interruption', ()
   for (const kind of ['new', 'restart']) {
     const booted = machine.boot({ initialClusterState: 'existing' });
     assert.equal(summaryOf(booted), `${kind}, 0 of 0 committed, 2 expected`);
+  }
+});
+
+test('a joining member that the flags no longer describe waits for a leader', () => {
+  const machine = new Machine([1, 2]);
+  const options = { initialClusterState: 'existing' };
+  machine.peers[2] = { '/members': memberList('1u 2'), '/version': versions() };
+  machine.boot(options);
+  for (const peer of [{ '/members': memberList('1u 2 3u') }, {}]) {
+    machine.peers[2] = peer;
+    assert.equal(summaryOf(machine.boot(options)), 'restart, 0 of 0 committed, 0 expected');
   }
 });
 
@@ -371,17 +400,25 @@ test('after a snapshot, the log continues there and reads older entries from the
   }
 });
 
-test('a log without a commit is a first start only if the database has applied nothing', () => {
+test('a member that has a term never bootstraps again', () => {
   const machine = new Machine().serve();
   machine.begin();
   machine.time.advance(10);
   const { wal, backend, raft } = machine.results.pop();
-  const hardState = { ...raft.hardState(), term: 2, commit: 0 };
+  const hardState = { ...raft.hardState(), term: 1, commit: 0 };
   wal.append({ entries: [], hardState }, () => wal.close(() => backend.abandon()));
   machine.time.advance(10);
   const files = machine.files();
-  assert.match(summaryOf(new Machine([1], files).boot()), /^restart/);
-  assert.match(new Machine([1], without(files, '/snap/')).refusal().message, /different flags/);
+  const applied = new Machine([1], files);
+  assert.match(summaryOf(applied.boot()), /^restart/);
+  assert.doesNotMatch(applied.lines.join(), /waiting for a leader/);
+  for (const ids of [[1], [1, 2, 3]]) {
+    const booted = new Machine(ids, without(files, '/snap/')).boot();
+    assert.equal(summaryOf(booted), 'restart, 0 of 3 committed, 0 expected');
+    assert.equal(booted.raft.hardState().term, 1);
+  }
+  const join = joinOptionsOf(['http://10.0.0.2:2379'], 100);
+  assert.equal(new Machine([1], without(files, '/snap/')).refusal({ join }).kind, 'bootstrap');
 });
 
 test('cancelling a finished boot leaves the database to the member', () => {

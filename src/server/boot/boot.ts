@@ -16,6 +16,7 @@ import type { LogLevel } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import { type ClusterId, hex, type Index, type MemberId } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
+import { clusterIdOf } from '../../cluster/identity.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
 import { configurationOf, Membership } from '../../cluster/membership.js';
 import { DiskError } from '../../host/host.js';
@@ -39,7 +40,7 @@ import { type Examination, examine } from '../examination/examine.js';
 import { type Decision, decide, type Finding } from '../examination/findings.js';
 import { heal } from './healing.js';
 import { bootstrap } from './bootstrap.js';
-import type { BootstrapPorts } from './join.js';
+import type { BootstrapDone, BootstrapPorts } from './join.js';
 import { examineForce, recordForceFlag } from './force-guard.js';
 import { type ForcedLog, forceNewCluster, membersAfter } from './force-new-cluster.js';
 import { type CommittedRemovals, committedRemovals } from '../consensus/committed-removals.js';
@@ -63,6 +64,9 @@ import { guardFirstStart, type LoneRestore } from './successor-guard.js';
 
 /** Up to this --max-learners, the heartbeats of a ReadIndex also go to learners, as in Go etcd. */
 const FEW_LEARNERS_MAX = 3;
+const OTHER_FLAGS = 'an interrupted bootstrap of this member used different flags';
+const AWAITED_LEADER_HINT =
+  'If no leader contacts this member, check that "etcdctl member list" has it. If the cluster has never run, restart with the original flags';
 
 export interface BootOptions extends BootstrapPorts {
   readonly metrics: MemberMetrics;
@@ -238,7 +242,11 @@ class Boot {
     const { host, log } = this.options;
     const place = { 'data-dir': this.paths.dataDir, 'dir-type': 'empty' };
     log.info('Initialize and start etcd server', place);
-    this.identify((founding) => {
+    this.identify((founding, remedy) => {
+      if (typeof founding === 'string') {
+        this.refuse(founding, { kind: 'bootstrap', remedy });
+        return;
+      }
       prepareDataDir(host.disk, this.paths, log);
       this.openDatabase((opened) => {
         // Another process may have used the directory while this one asked its peers.
@@ -256,7 +264,7 @@ class Boot {
   }
 
   /** `startedAs`: who a log says that we are, of a first start that was broken off. */
-  private identify(then: (founding: Founding) => void, startedAs?: MemberId): void {
+  private identify(then: BootstrapDone, startedAs?: MemberId): void {
     this.options.log.info('bootstrapping cluster');
     const ports = { ...this.options, ...(startedAs !== undefined && { startedAs }) };
     const join = this.swap?.join;
@@ -268,8 +276,7 @@ class Boot {
     }
     this.opening = bootstrap(isPrepared ? continuingJoin(ports, join) : ports, (result, remedy) => {
       this.opening = undefined;
-      if (typeof result === 'string') this.refuse(result, { kind: 'bootstrap', remedy });
-      else this.guarded(() => then(result));
+      this.guarded(() => then(result, remedy));
     });
   }
 
@@ -292,7 +299,7 @@ class Boot {
 
   // ------------------------------------------------------------------ a member that ran before
 
-  /** A founding that was broken off is begun again, by the same flags only. */
+  /** Repeats an interrupted bootstrap if the flags lead to the same IDs. Otherwise a leader completes it. */
   private whenFounded(
     replay: WalReplay,
     backend: Backend | undefined,
@@ -302,16 +309,33 @@ class Boot {
       then(undefined);
       return;
     }
-    this.identify((founding) => {
-      if (founding.localId === replay.nodeId && founding.clusterId === replay.clusterId)
-        then(founding);
-      else {
-        this.refuse(
-          'an interrupted bootstrap of this member used different flags; restart with the ' +
-            'original flags',
-        );
-      }
-    }, replay.nodeId);
+    const { nodeId: localId, clusterId } = replay;
+    const awaitLeader = (reason: string): void => {
+      this.options.log.warn('waiting for a leader to send the membership', {
+        reason,
+        hint: AWAITED_LEADER_HINT,
+      });
+      then({ localId, clusterId, members: [], isJoining: true });
+    };
+    // A bootstrap would forget its term and its vote. --join keeps them, and notices a removal.
+    if (replay.hardState.term > 0 && this.options.member.join === undefined) {
+      awaitLeader('this member stopped before it had received a committed entry');
+      return;
+    }
+    this.identify((result, remedy) => {
+      const isFailed = typeof result === 'string';
+      if (!isFailed && result.localId === localId && result.clusterId === clusterId) then(result);
+      else if (!this.needsBootstrap(replay)) awaitLeader(isFailed ? result : OTHER_FLAGS);
+      else if (isFailed) this.refuse(result, { kind: 'bootstrap', remedy });
+      else this.refuse(`${OTHER_FLAGS}; restart with the original flags`);
+    }, localId);
+  }
+
+  /** No leader contacts the only initial member of a cluster, and the checks of a join must pass. */
+  private needsBootstrap({ nodeId, clusterId }: WalReplay): boolean {
+    const { host, member } = this.options;
+    const isAlone = clusterId === clusterIdOf((bytes) => host.crypto.sha1(bytes), [nodeId]);
+    return isAlone || member.join !== undefined || this.swap?.join !== undefined;
   }
 
   /** `founding`: its first start was broken off. */
@@ -539,9 +563,8 @@ class Boot {
 }
 
 /**
- * A log without a commit, and a database without an index: the first start was broken off before
- * its first write was durable. Nobody was promised anything, and the configuration is not in it:
- * etcd waits for a leader for ever then.
+ * Neither the log nor the database has a configuration. Go etcd then waits for a leader, even in a
+ * cluster that can never elect one.
  */
 function isUnfounded(replay: WalReplay, consistentIndex: Index): boolean {
   return replay.snapshot.index === 0 && replay.hardState.commit === 0 && consistentIndex === 0;

@@ -85,6 +85,8 @@ export class PeerLine implements PeerTransport {
   readonly peerHost: PeerHost;
   private readonly network: PeerNetwork;
   private peers: ReadonlySet<MemberId> = new Set();
+  /** Senders that are not peers. As in the real transport, they get responses. */
+  private readonly remotes = new Set<MemberId>();
   /** Since when each of the others is heard without a break, by this member's clock. */
   private readonly heardSinceUs = new Map<MemberId, number>();
   private readonly reportedUs = new Map<MemberId, number>();
@@ -97,6 +99,7 @@ export class PeerLine implements PeerTransport {
 
   setPeers(peers: readonly PeerAddress[]): void {
     this.peers = new Set(peers.map((peer) => peer.id));
+    for (const id of this.peers) this.remotes.delete(id);
     for (const id of this.heardSinceUs.keys()) if (!this.peers.has(id)) this.lose(id);
   }
 
@@ -104,7 +107,7 @@ export class PeerLine implements PeerTransport {
     const bundles = new Map<MemberId, Bundle>();
     for (const message of messages) {
       this.network.options.sent(message);
-      if (!this.peers.has(message.to)) continue;
+      if (!this.peers.has(message.to) && !this.remotes.has(message.to)) continue;
       const bundle = bundles.get(message.to) ?? { messages: [], mayRepeat: true };
       bundles.set(message.to, bundle);
       bundle.messages.push(encodeMessage(message));
@@ -129,6 +132,7 @@ export class PeerLine implements PeerTransport {
 
   /** Something of that member has arrived. */
   heard(id: MemberId): void {
+    if (!this.peers.has(id) && !this.peerHost.isRemoved(id)) this.remotes.add(id);
     if (!this.heardSinceUs.has(id) && this.peers.has(id)) {
       this.heardSinceUs.set(id, this.host.clock.monotonicUs());
     }

@@ -1,7 +1,7 @@
 // Mistakes with peer URLs, learners and repairs, and the log line of a refused start.
 
 import assert from 'node:assert/strict';
-import { story } from './stage.js';
+import { initialCluster, story } from './stage.js';
 import { rejoin } from './recoveries.js';
 
 const MISMATCH = /peer URLs that the cluster has stored for this member differ/;
@@ -61,6 +61,28 @@ story('a sole member that has moved adds no voter before its update', async (sta
   await stage.join(b, a);
   await b.run('etcdctl put key value');
 });
+
+for (const change of ['without its bootstrap flags', 'after another member add'])
+  story(`a new member that was killed before its first entry serves ${change}`, async (stage) => {
+    const [a, b, c] = stage.hosts('abc');
+    for (const host of [a, b]) host.flags = '--max-learners=2';
+    await stage.start([a]);
+    await a.run('etcdctl put key value');
+    await a.run(`etcdctl member add b --learner --peer-urls=${b.peerUrl}`);
+    const flags = `${initialCluster([a, b])} --initial-cluster-state=existing`;
+    // The leader cannot reach it at this address.
+    b.address = 1;
+    const listen = `--listen-peer-urls=${b.peerUrl}`;
+    b.address = 0;
+    b.start(`${flags} ${listen}`);
+    await b.logged(/starting local member/);
+    await b.stop('SIGKILL');
+    const isAdded = change === 'after another member add';
+    if (isAdded) await a.run(`etcdctl member add c --learner --peer-urls=${c.peerUrl}`);
+    await stage.start([b], isAdded ? flags : '');
+    assert.match(b.log, /waiting for a leader to send the membership/);
+    assert.equal(await b.get('key --consistency=s'), 'value');
+  });
 
 story('a learner is added while one of three voters is down', async (stage) => {
   const [a, b, c, d] = stage.hosts('abcd');

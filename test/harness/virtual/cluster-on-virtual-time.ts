@@ -41,6 +41,8 @@ export class ClusterOnVirtualTime {
   /** Since when each is heard. */
   private readonly heardSinceUs = new Map<bigint, number>();
   private readonly hosts = new Map<bigint, PeerHost>();
+  /** By recipient: the senders that have reached it. As in the real transport, it can respond to them. */
+  private readonly senders = new Map<bigint, Set<bigint>>();
   private readonly options = new Map<string, Partial<MemberOptions>>();
   /** Sees what leaves a member, whether it arrives or not. */
   onSent: (message: Message) => void = () => undefined;
@@ -113,6 +115,8 @@ export class ClusterOnVirtualTime {
     this.hosts.set(host.localId, host);
     this.heardSinceUs.set(host.localId, this.time.monotonicUs());
     let peers = new Set<bigint>();
+    const senders = new Set<bigint>();
+    this.senders.set(host.localId, senders);
     return {
       setPeers: (addresses: readonly PeerAddress[]) => {
         peers = new Set(addresses.map((address) => address.id));
@@ -120,7 +124,8 @@ export class ClusterOnVirtualTime {
       send: (messages) => {
         for (const message of messages) {
           this.onSent(message);
-          if (peers.has(message.to)) this.carry(message);
+          const isRemote = senders.has(message.to) && !host.isRemoved(message.to);
+          if (peers.has(message.to) || isRemote) this.carry(message);
         }
       },
       sendSnapshot: (message, database, done) => {
@@ -150,6 +155,7 @@ export class ClusterOnVirtualTime {
     this.time.after(DELAY_MS, () => {
       if (this.areApart(message.from, message.to)) return;
       const host = this.hosts.get(message.to);
+      this.senders.get(message.to)?.add(message.from);
       // The real transport refuses its streams.
       if (host?.isRemoved(message.from)) this.hosts.get(message.from)?.onRemoved();
       else host?.receive(message);
