@@ -45,8 +45,6 @@ class Member {
    * so a second record of another term cannot come, and would be refused.
    */
   private readonly snapshotTerms = new Map<number, number>();
-  /** Those from before the last start. One that a crash left above the commit can count later. */
-  private earlierSnapshotTerms = new Map<number, number>();
 
   constructor(seed: number) {
     this.random = createPrng(seed);
@@ -100,16 +98,12 @@ class Member {
     this.acked = 0;
     this.term = Math.max(this.term, found.hardState.term);
     this.snapshotIndex = found.base;
-    this.earlierSnapshotTerms = new Map(this.snapshotTerms);
     this.wal = openWal(this.options, replay);
   }
 
   /** What was found is one of the versions that were not overtaken, perhaps cut short. */
   private checkFound(found: Version): void {
-    const snapshotTerm = this.earlierSnapshotTerms.get(found.base);
-    const candidates = this.versions
-      .slice(this.acked)
-      .map((version) => afterSnapshot(version, found.base, snapshotTerm));
+    const candidates = this.versions.slice(this.acked);
     assert.ok(
       candidates.some((version, k) => isVersion(found, version, k === 0)),
       `found ${describe(found)}, but expected one of ${candidates.map(describe).join(' | ')}`,
@@ -227,15 +221,6 @@ class Member {
       assert.deepEqual(found, expected);
     });
   }
-}
-
-/** Without the entries up to a snapshot, if the version has committed that snapshot's entry. */
-function afterSnapshot(version: Version, index: number, term: number | undefined): Version {
-  const count = index - version.base;
-  const isCommitted = count > 0 && index <= version.hardState.commit;
-  if (!isCommitted || version.entries[count - 1].term !== term) return version;
-  const entries = version.entries.slice(count);
-  return { ...version, base: index, entries, stable: version.stable - count };
 }
 
 function isVersion(found: Version, version: Version, isAcked: boolean): boolean {

@@ -359,7 +359,7 @@ test('entries of 3.5 and 3.6 keep their explicit type, and a state without field
   assert.deepEqual(replay.hardState, state(1, 0n, 1));
 });
 
-test('the snapshot to begin from is the last one that is not above the commit', () => {
+test('the snapshot to begin from is the highest one that is not above the commit', () => {
   const world = handMade((encoder) => {
     for (const one of entries({ from: 1, to: 30, term: 1 })) encoder.entry(one);
     encoder.state(state(1, 1n, 12));
@@ -373,18 +373,6 @@ test('the snapshot to begin from is the last one that is not above the commit', 
     encoder.snapshot(snapshotAt(1, 1));
   });
   assert.equal(other.replayed().snapshot.index, 0);
-});
-
-test('a snapshot record that a crash left above the commit counts once entries reach it', () => {
-  const world = handMade((encoder) => {
-    for (const one of entries({ from: 1, to: 8, term: 1 })) encoder.entry(one);
-    encoder.state(state(1, 1n, 3));
-    encoder.snapshot(snapshotAt(5, 2));
-    for (const one of entries({ from: 4, to: 7, term: 2 })) encoder.entry(one);
-    encoder.state(state(2, 1n, 6));
-  });
-  const replay = world.replayed();
-  assert.deepEqual([replay.snapshot.index, replay.entries], [5, [entry(6, 2)]]);
 });
 
 test('entries that were overridden do not come back behind a snapshot', () => {

@@ -3,9 +3,7 @@
 // Reading never changes the directory. What this file refuses stays byte-equal; a torn tail is only
 // noted here, and cut by `openWal` once everything else about the start was found good.
 //
-// The snapshot to begin from is the last record that is not above the last HardState's commit (a
-// record is written before the state that makes it count). Both are looked for from the newest
-// segment backwards, so that a start reads the segments it needs and no others.
+// wal-start.ts chooses the snapshot to begin from.
 //
 // Entries: a later one overrides its index and everything after it, also when it lies before the
 // snapshot; and a received snapshot, whose own entry the log does not have, overrides the whole
@@ -31,6 +29,7 @@ import {
   parseState,
   RecordType,
 } from './wal-record.js';
+import { badEnd, unreadable, withFile } from './wal-reading.js';
 import { judgeTail, type LogEnd } from './wal-repair.js';
 import {
   listSegments,
@@ -39,6 +38,7 @@ import {
   type WalError,
   walError,
 } from './wal-segments.js';
+import { findStart } from './wal-start.js';
 
 export interface ReplayOptions {
   readonly directory: string;
@@ -87,10 +87,10 @@ export interface WalReplay {
 /** Reads the log of `directory`; a WalError says in one line why it cannot be used. */
 export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalError {
   const { directory, logger } = options;
-  const segments = listSegments(disk, directory, logger);
-  const chosen = options.snapshot ?? newestSnapshot(disk, directory, segments);
-  if (chosen !== undefined && 'kind' in chosen) return chosen;
-  const start = { index: chosen?.index ?? 0, term: chosen?.term ?? 0 };
+  const listed = listSegments(disk, directory, logger);
+  const found = findStart(disk, { directory, segments: listed, wanted: options.snapshot });
+  if ('kind' in found) return found;
+  const { start, segments } = found;
   const needed = segmentsFrom(segments, start.index);
   if ('kind' in needed) return needed;
 
@@ -125,93 +125,6 @@ export function selectEntries(
   const options = { directory, snapshot, logger: silentLogger, entriesBytesMax: 0, onEntry };
   const result = replayWal(disk, options);
   return result.kind === 'wal-error' ? result : selected;
-}
-
-/** From the newest segment backwards, until the commit is known and a record counts. */
-function newestSnapshot(
-  disk: Disk,
-  directory: string,
-  segments: readonly SegmentName[],
-): WalSnapshot | WalError | undefined {
-  let found: WalSnapshot[] = [];
-  let commit: number | undefined;
-  for (let i = segments.length - 1; i >= 0; i--) {
-    const isLast = i === segments.length - 1;
-    const scan = withFile(disk, `${directory}/${segments[i].name}`, (file) =>
-      scanSegment(file, { segment: segments[i], isLast }),
-    );
-    if ('kind' in scan) return scan;
-    found = [...scan.snapshots, ...found];
-    commit ??= scan.commit;
-    if (commit !== undefined && counting(found, commit).length > 0) break;
-  }
-  return counting(found, commit ?? 0).at(-1);
-}
-
-/** Above the commit a record has no effect: the member stopped before the snapshot counted. */
-function counting(snapshots: readonly WalSnapshot[], commit: number): WalSnapshot[] {
-  return snapshots.filter((snapshot) => snapshot.index <= commit);
-}
-
-interface SegmentScan {
-  readonly snapshots: WalSnapshot[];
-  /** Of the last HardState in the segment. */
-  readonly commit: number | undefined;
-}
-
-/** A pass for two kinds of record only; entries are not looked into. */
-function scanSegment(
-  file: DiskFile,
-  options: { segment: SegmentName; isLast: boolean },
-): SegmentScan | WalError {
-  const { segment, isLast } = options;
-  const reader = new SegmentReader(file, { name: segment.name, crc: 0, isLast, keepsViews: false });
-  const snapshots: WalSnapshot[] = [];
-  let commit: number | undefined;
-  let result = reader.next();
-  for (; result === 'record'; result = reader.next()) {
-    if (reader.record.type === RecordType.state) {
-      const state = parseState(reader.data());
-      if (state === undefined) return unreadable('state', segment, reader);
-      commit = state.commit;
-    } else if (reader.record.type === RecordType.snapshot) {
-      // The reader's array is used again: what is kept must not be a view of it.
-      const snapshot = parseSnapshot(reader.data().slice());
-      if (snapshot === undefined) return unreadable('snapshot', segment, reader);
-      snapshots.push(snapshot);
-    }
-  }
-  return badEnd(result, { segment, isLast, reader }) ?? { snapshots, commit };
-}
-
-function withFile<T>(disk: Disk, path: string, read: (file: DiskFile) => T): T {
-  const file = disk.open(path, { mode: 'read' });
-  try {
-    return read(file);
-  } finally {
-    file.close();
-  }
-}
-
-/** The refusal that the end of reading a segment means, if any. */
-function badEnd(
-  result: 'end' | 'torn' | 'corrupt',
-  at: { segment: SegmentName; isLast: boolean; reader: SegmentReader },
-): WalError | undefined {
-  if (result === 'end' || (result === 'torn' && at.isLast)) return undefined;
-  if (result === 'corrupt') return walError('corrupt', at.reader.complaint);
-  return walError(
-    'corrupt',
-    `wal: ${at.segment.name} is corrupt at position ${at.reader.position}, and later ` +
-      `segments follow: ${at.reader.complaint}`,
-  );
-}
-
-function unreadable(what: string, segment: SegmentName, reader: SegmentReader): WalError {
-  return walError(
-    'corrupt',
-    `wal: ${what} record in file '${segment.name}' at position ${reader.frameAt} cannot be parsed`,
-  );
 }
 
 /** What was read so far of the segments behind the start. */
