@@ -16,9 +16,16 @@ const EARLY = await databaseOf(ENTRIES.slice(0, 3), twoVoters);
 const REMOVED = await databaseOf(ENTRIES, (backend) =>
   backend.put('members_removed', 'a', Buffer.from('removed')),
 );
-const UNSTAMPED = Buffer.from(CURRENT)
-  .fill(0, 80, 4096)
-  .fill(0, 4096 + 80, 8192);
+const unstamped = (database) =>
+  Buffer.from(database)
+    .fill(0, 80, 4096)
+    .fill(0, 4096 + 80, 8192);
+const UNSTAMPED = unstamped(CURRENT);
+const ONLY_VOTER = await databaseOf(ENTRIES);
+const LEARNER = await databaseOf(ENTRIES, (backend) => {
+  twoVoters(backend);
+  backend.put('members', 'a', Buffer.from('{"id":10,"isLearner":true}'));
+});
 const GARBAGE = Buffer.alloc(16_384, 1);
 
 const DB = PATHS.dbPath;
@@ -27,6 +34,7 @@ const RECEIVED = `${PATHS.snapDir}/${snapDbName(5)}`;
 const SNAP = `${PATHS.snapDir}/${snapFileName({ term: 1, index: 5 })}`;
 const VERDICT = `${PATHS.memberDir}/start-refused`;
 const walOf = (...records) => segmentOf([{ snapshot: 0, term: 0 }, ...records, { commit: 5 }]);
+const BEHIND = segmentOf([{ snapshot: 0, term: 0 }, ...ENTRIES.slice(0, 4)]);
 const SNAPSHOTTED = {
   [WAL]: walOf(...ENTRIES, { snapshot: 5, confState: confStateOf('a') }),
   [SNAP]: '',
@@ -98,8 +106,18 @@ for (const [title, files, expected] of [
   ],
   [
     'a database ahead of the WAL, with other voters',
-    { [DB]: UNSTAMPED, [WAL]: segmentOf([{ snapshot: 0, term: 0 }, ...ENTRIES.slice(0, 4)]) },
+    { [DB]: UNSTAMPED, [WAL]: BEHIND },
     'restartable',
+  ],
+  [
+    'a database ahead of the WAL, on the learner of a single voter',
+    { [DB]: unstamped(LEARNER), [WAL]: BEHIND },
+    'restartable',
+  ],
+  [
+    'a database ahead of the WAL, on the only voter',
+    { [DB]: unstamped(ONLY_VOTER), [WAL]: BEHIND },
+    'short-log log',
   ],
   ['a database at the snapshot', { ...SNAPSHOTTED, [RECEIVED]: GARBAGE }, 'restartable'],
   [

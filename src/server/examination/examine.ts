@@ -11,7 +11,7 @@ import { JOIN_ADVICE } from '../../base/operator-advice.js';
 import { durationText } from '../../base/quantities.js';
 import { configurationOf } from '../../cluster/membership.js';
 import { DiskError, type Host } from '../../host/host.js';
-import type { BackendOptions } from '../../storage/backend/backend.js';
+import type { Backend, BackendOptions } from '../../storage/backend/backend.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { type Damage, unreadablePart } from '../../storage/data-damage.js';
 import { inspectDataDir, snapDbName } from '../../storage/datadir.js';
@@ -298,7 +298,7 @@ class Reading implements Examination {
     else if (opened !== undefined && file === paths.dbPath) this.checkMatch(opened, replay);
     const applied = opened && {
       consistentIndex: opened.backend.consistentIndex(),
-      isOnlyVoter: configurationOf(opened.backend).voters.length === 1,
+      isOnlyVoter: isOnlyVoter(opened.backend, replay.nodeId),
     };
     if (file !== paths.dbPath && applied && applied.consistentIndex < replay.snapshot.index) {
       const evidence = `database file (${paths.dbPath} index ${applied.consistentIndex}) does not match with snapshot (index ${replay.snapshot.index})`;
@@ -395,4 +395,10 @@ class Reading implements Examination {
     if (finding !== undefined) this.findings.push(finding);
     this.opening = this.ports.host.timers.after(0, () => done(this));
   }
+}
+
+/** A learner of a single voter is not, and may have received a database that is ahead of its WAL. */
+function isOnlyVoter(backend: Backend, memberId: bigint): boolean {
+  const { voters } = configurationOf(backend);
+  return voters.length === 1 && voters[0] === memberId;
 }

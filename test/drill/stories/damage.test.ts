@@ -65,6 +65,21 @@ for (const [part, hasAlarm] of [
     },
   );
 
+story('the learner of a single voter keeps its ID through the repair of a page', async (stage) => {
+  const [a, b] = stage.hosts('ab');
+  await stage.start([a]);
+  await stage.join(b, a, '--read-replica');
+  const id = await a.idOf(b);
+  await putKeys(stage, a, 0, 2);
+  await b.stop();
+  await putKeys(stage, a, 2, 4);
+  flip(b, DB, 'value0');
+  await stage.start([b], '--read-replica --auto-repair');
+  assert.equal(await countKeys(b), 4);
+  assert.equal(await a.idOf(b), id);
+  assert.equal(b.log.match(/repaired the data directory/g).length, 1);
+});
+
 for (const tool of ['accept-damage --force', 'defrag'])
   story(`etcdutl ${tool} does not let a member with a short WAL vote`, async (stage) => {
     const [a, b, c] = stage.hosts('abc');
