@@ -368,9 +368,11 @@ class Boot {
 
   private decideForce(opened: Opened, replay: WalReplay, next: (isForced: boolean) => void): void {
     const { backend } = opened;
+    const committed = replay.entries.filter(({ index }) => index <= replay.hardState.commit);
     const forced = {
       ...{ paths: this.paths, replay, revision: revisionOf(opened) },
       ...{ history: backend.history(), members: membersAfter(backend, replay) },
+      committedMembers: membersAfter(backend, { ...replay, entries: committed }),
     };
     this.opening = examineForce(this.options, forced, (result) => {
       if (typeof result === 'string') this.refuse(result, { kind: 'second-cluster' });

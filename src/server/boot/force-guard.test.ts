@@ -39,13 +39,21 @@ function recovered(clusterId) {
   return peer;
 }
 
-function start({ members = '2 1 3', peers = {}, options = {}, isMarked = false, announce }) {
+function start({ members = '2 1 3', committed = members, ...situation }) {
+  const { peers = {}, options = {}, isMarked = false, announce } = situation;
   const world = new ScriptedPeers(peers, options);
   world.disk.makeDirectory(PATHS.memberDir);
   if (isMarked) world.write(MARKER, '');
   const replay = { clusterId: CLUSTER_ID, nodeId: 1n, lastTerm: 2, lastIndex: 9 };
   const { history } = standingOf('origin:0 2@5 2@9');
-  const forced = { paths: PATHS, replay, history, revision: 204, members: membersOf(members) };
+  const forced = {
+    paths: PATHS,
+    replay,
+    history,
+    revision: 204,
+    members: membersOf(members),
+    committedMembers: membersOf(committed),
+  };
   let warning: string;
   world.ports.log = {
     ...world.ports.log,
@@ -77,13 +85,39 @@ test('the marker and the address decide before any peer does', () => {
     ['single member, marked', { members: '1', isMarked: true }, 'force'],
     ['single member, marked and moved', { members: '1', isMarked: true, options: MOVED }, 'force'],
     ['marked', { isMarked: true }, /^ignore .*earlier start.*delete \/data\/member\/forced/],
-    ['marked, one other member', { members: '1 2', isMarked: true }, /^ignore .*earlier start/],
     ['marked, one learner', { members: '1 2l', isMarked: true }, /^ignore .*earlier start/],
     ['marked copy', { isMarked: true, options: MOVED }, /^refuse .*earlier start/],
     ['marked, not a member', { members: '2 3', isMarked: true }, /^refuse .*earlier start/],
     ['copy of a removed member', { options: MOVED, peers: { 2: quorum('2 3') } }, 'force'],
     ['copy of a running cluster', { options: MOVED, peers }, 'force'],
   ]);
+});
+
+test('one of two voters is forced again, unless its peer responds', () => {
+  const IGNORED = /^ignore .*earlier start/;
+  const opensAfter = (requests) => ({
+    '/members': () => (requests-- > 0 ? undefined : { status: 503 }),
+  });
+  assertDecisions(
+    [
+      ['the peer is down', {}, 'force'],
+      ['the peer hangs', { peers: { 2: { '/members': { delayMs: 9000 } } } }, 'force'],
+      ['the peer has no quorum', { peers: { 2: NO_QUORUM } }, IGNORED],
+      ['the peer opens its port in time', { peers: { 2: opensAfter(10) } }, IGNORED],
+      ['the peer opens its port too late', { peers: { 2: opensAfter(11) } }, 'force'],
+      ['only a learner responds', { members: '3l 1 2', peers: { 3: NO_QUORUM } }, 'force'],
+      ['the promotion of the peer may be committed', { committed: '1 2l' }, 'force'],
+      ['a third voter may not be removed yet', { committed: '1 2 3' }, IGNORED],
+      ['a third voter may be added', { members: '1 2 3', committed: '1 2' }, IGNORED],
+      ['this is the learner of two voters', { members: '1l 2 3' }, IGNORED],
+      ['this is the learner of one voter', { members: '1l 2' }, IGNORED],
+      ['this is a copy', { options: MOVED }, /^refuse .*earlier start/],
+    ].map(([name, row, expected]) => [name, { members: '1 2', isMarked: true, ...row }, expected]),
+  );
+  for (const delayMs of [0, 1, 50, 102]) {
+    const { world, pending } = start({ members: '1 2', isMarked: true });
+    world.assertCancels(pending, delayMs);
+  }
 });
 
 test('only a peer of this cluster that serves a linearizable read prevents the force', () => {

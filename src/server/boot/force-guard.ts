@@ -3,6 +3,9 @@
 //
 // It is needless beside `member/forced`, which shows that the previous start had it too, and beside a
 // quorum that is proven to continue this member's history. Otherwise second-cluster-rule.ts decides.
+//
+// One of two voters has every committed entry, and Pacemaker forces it at each loss of its peer. So there
+// the flag acts despite `member/forced`, if the peer does not respond.
 
 import type { Logger } from '../../base/log.js';
 import { SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
@@ -16,7 +19,7 @@ import { writeMarkerFile } from '../../storage/small-file.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Question } from '../consensus/ask-member.js';
 import type { BootstrapPorts } from './join.js';
-import { findResponder, searchQuorum } from './quorum-search.js';
+import { awaitResponse, findResponder, searchQuorum } from './quorum-search.js';
 
 const MARKER_TEXT =
   'The last start had --force-new-cluster, so the next one ignores that flag. To force a new cluster again, delete this file.\n';
@@ -26,15 +29,19 @@ export interface ForcedMember {
   readonly replay: Pick<WalReplay, 'clusterId' | 'nodeId' | 'lastTerm' | 'lastIndex'>;
   readonly history: History;
   readonly revision: number;
+  /** After the whole log. */
   readonly members: readonly MemberRecord[];
+  /** After the entries that are known to be committed. */
+  readonly committedMembers: readonly MemberRecord[];
 }
 
 /** Calls `done` once, later. A string is a refusal, and a boolean says whether the flag acts. Throws DiskError. */
 export function examineForce(
   ports: BootstrapPorts,
-  { paths, replay, members, revision, history }: ForcedMember,
+  forced: ForcedMember,
   done: (result: string | boolean) => void,
 ): Question {
+  const { paths, replay, members, revision, history } = forced;
   const { nodeId, clusterId, lastTerm: term, lastIndex: index } = replay;
   const file = entryPath(paths, 'forced');
   const others = members.filter(({ id }) => id !== nodeId);
@@ -47,13 +54,19 @@ export function examineForce(
 
   if (others.length > 0 && ports.host.disk.stat(file) !== undefined) {
     const cause = '--force-new-cluster is still set from an earlier start';
-    return findResponder(ports, stored, clusterId, (responder) => {
+    const peer = soleOtherVoter(forced);
+    let pending = findResponder(ports, stored, clusterId, (responder) => {
       const step = responder
         ? `Another process serves at ${stored.join()}, so this is a copy: delete ${file} and start again`
         : `This process is not reachable at ${stored.join()}. Unless it is a copy, remove the flag`;
-      if (responder === 'self') ignore(cause);
-      else done(`${cause}. ${step}. ${SECOND_CLUSTER_SECTION}`);
+      if (responder !== 'self') done(`${cause}. ${step}. ${SECOND_CLUSTER_SECTION}`);
+      else if (peer === undefined) ignore(cause);
+      else
+        pending = awaitResponse(ports, peer.peerUrls, (isUp) =>
+          isUp ? ignore(cause) : done(true),
+        );
     });
+    return { cancel: () => pending.cancel() };
   }
 
   const position = { term, index, revision, clusterId: hex(clusterId) };
@@ -63,6 +76,15 @@ export function examineForce(
     if (outcome !== 'member') done(refusal ?? true);
     else ignore('--force-new-cluster is set, but the other members are running and have a quorum');
   });
+}
+
+/** Defined if this member is one of two voters. A third one counts until its removal is committed. */
+function soleOtherVoter(forced: ForcedMember): MemberRecord | undefined {
+  const { members, committedMembers, replay } = forced;
+  const voters = [...members, ...committedMembers].filter(({ isLearner }) => !isLearner);
+  const ids = new Set(voters.map(({ id }) => id));
+  const isOneOfTwo = ids.size === 2 && ids.has(replay.nodeId);
+  return isOneOfTwo ? voters.find(({ id }) => id !== replay.nodeId) : undefined;
 }
 
 /** Call it once the flag has had its effect. A member that cannot record it still starts. */

@@ -1,4 +1,4 @@
-// --force-new-cluster acts once, however long it stays in a member's flags.
+// --force-new-cluster acts once, however long it stays in a member's flags. Two voters are the exception.
 
 import assert from 'node:assert/strict';
 import { story } from './stage.js';
@@ -40,6 +40,22 @@ story('a flag that was left in place removes no member, running or not', async (
   await a.stop();
   await stage.start([a]);
   await assertWhole([a, b, c]);
+});
+
+story('one of two voters is forced at each loss of its peer, and only then', async (stage) => {
+  const [a, b] = stage.hosts('ab');
+  await stage.start([a], FORCE);
+  for (const value of ['first', 'second']) {
+    await stage.join(b, a);
+    await stage.stop([a]);
+    await stage.start([a], FORCE);
+    assert.match(a.log, /ignoring --force-new-cluster/);
+    await b.run(`etcdctl put key ${value}`);
+    await stage.stop([b, a]);
+    await stage.start([a], FORCE);
+    assert.equal(await a.get('key'), value);
+    assert.equal((await a.members()).length, 1);
+  }
 });
 
 story('a second use works as the warning says, or after a start without it', async (stage) => {
