@@ -20,7 +20,6 @@ import { runningClock } from '../host/running-clock.js';
 import type { Publication } from '../mvcc/answers.js';
 import { WatchFeed } from '../mvcc/watch/watch.js';
 import type { AskPeer, PeerHost, PeerTransport } from '../peer/ports.js';
-import { storageVersion } from '../storage/schema.js';
 import { Administration } from './membership/administration.js';
 import type { Answer } from './state/applied.js';
 import { ApplyPrefetch } from './state/apply-prefetch.js';
@@ -172,6 +171,8 @@ export class Server {
       options,
       proposals: this.requests.proposals,
       askPeer: ports.askPeer,
+      snapshotIndex: () => this.replication.snapshotIndex,
+      forceSnapshot: (done) => this.replication.forceSnapshot(done),
     });
     this.leaseKeeper = new LeaseKeeper(this.leasePorts());
     this.leases = new LeaseRequests(this.leasePorts());
@@ -389,7 +390,7 @@ export class Server {
   }
 
   storageVersionText(): string {
-    return versionText(storageVersion(this.state.backend));
+    return versionText(this.versions.durableStorageVersion());
   }
 
   /** The encoded ResponseHeader of an answer given now. */
@@ -545,11 +546,7 @@ export class Server {
       },
       onMembersChanged: () => this.onMembersChanged(),
       onMemberPublished: () => this.versions.onMembersChanged(),
-      onClusterVersion: (change) => {
-        this.versions.onClusterVersion();
-        // The log behind it must hold nothing that the older version cannot read.
-        if (change === 'lowered') this.replication.forceSnapshot();
-      },
+      onClusterVersion: (change) => this.versions.onClusterVersion(change === 'lowered'),
       txnObserver: (txn) => this.counters.observerOf(txn),
       onLeaseRevoked: (id) => this.leases.onRevoked(id),
       onEntry: this.ports.onEntry,

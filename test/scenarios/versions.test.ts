@@ -4,11 +4,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EtcdError, Errors } from '../../src/base/errors.js';
+import { storageVersion } from '../../src/storage/schema.js';
+import { encodePutRequest, newPutRequest } from '../../src/wire/gen/etcdserverpb.js';
+import { RequestKind } from '../../src/wire/internal-raft-request.js';
 import {
   ClusterOnVirtualTime,
   startedCluster,
 } from '../harness/virtual/cluster-on-virtual-time.js';
-import type { MemberOnVirtualTime } from '../harness/virtual/member-on-virtual-time.js';
+import {
+  type MemberOnVirtualTime,
+  startedMember,
+} from '../harness/virtual/member-on-virtual-time.js';
 
 function versionsOf(member: MemberOnVirtualTime): string {
   const server = member.running();
@@ -73,4 +79,22 @@ test('a cluster goes back one minor version, and forward again', () => {
   follower.runUntil(() => isCancelled);
   speak('3.7.0 3.7.0');
   assert.equal(follower.put('k', 'v').kind, 'put');
+});
+
+test('under steady writes, a member reports the older storage version only once it is durable', () => {
+  const member = startedMember();
+  member.runUntil(() => versionsOf(member) === '3.7.0 3.7.0');
+  assert.equal(downgrade(member, 'enable', '3.6'), undefined);
+  const bytes = encodePutRequest(newPutRequest({ key: 'k' }));
+  member.runUntil(() => {
+    member.running().write({ kind: RequestKind.put, bytes }, () => undefined);
+    return member.running().storageVersionText() === '3.6.0';
+  });
+  member.abandon();
+  member.onBooted = ({ backend, snapshotIndex }) => {
+    assert.equal(storageVersion(backend).minor, 6);
+    assert.ok(snapshotIndex > 0);
+  };
+  member.start();
+  assert.equal(member.refusal, undefined);
 });

@@ -4,11 +4,15 @@
 // the cluster version that follows (cluster/version-rules.ts). The storage version in the database
 // follows the cluster version up and down, one minor at a time. A downgrade is over when every
 // member runs the older version: then the leader takes its mark away.
+//
+// Operators replace the binary as soon as a member reports the older storage version. So it is reported
+// only after its commit, and is lowered only after a snapshot: Go etcd panics if it replays an entry that
+// sets a cluster version above its own.
 // Source: etcd server/etcdserver/server.go (monitorClusterVersions, …), version/monitor.go.
 
 import { VERSION_CHECK_INTERVAL_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
-import type { MemberId } from '../../base/units.js';
+import type { Index, MemberId } from '../../base/units.js';
 import {
   compareVersions,
   minorOnly,
@@ -26,6 +30,7 @@ import {
 } from '../../cluster/version-rules.js';
 import type { Clock, Timers } from '../../host/host.js';
 import type { AskPeer } from '../../peer/ports.js';
+import type { Backend } from '../../storage/backend/backend.js';
 import { migrateStorage, storageVersion } from '../../storage/schema.js';
 import {
   encodeClusterVersionSetRequest,
@@ -51,6 +56,9 @@ export interface VersionsPorts {
   readonly isLeader: () => boolean;
   readonly lead: () => MemberId;
   readonly askPeer: AskPeer;
+  readonly snapshotIndex: () => Index;
+  /** It may not call back, so the periodic check repeats it. */
+  readonly forceSnapshot: (done: () => void) => void;
 }
 
 type Asked = (versions: readonly (SemanticVersion | undefined)[]) => void;
@@ -62,6 +70,10 @@ export class Versions {
   /** The cluster version is being decided. */
   private isDeciding = false;
   private retryMs = VERSION_RETRY_MS;
+  /** A snapshot must reach this index before the storage version changes. */
+  private loweredIndex: Index = 0;
+  /** Set until the commit of a new storage version. */
+  private migration: { readonly backend: Backend; readonly from: SemanticVersion } | undefined;
 
   constructor(ports: VersionsPorts) {
     this.ports = ports;
@@ -73,6 +85,7 @@ export class Versions {
     const ports = { ...this.ports, isStopped: () => this.stopped };
     this.publication = new Publication(ports, published);
     this.publication.say();
+    this.resumeDowngrade();
     timers.after(VERSION_CHECK_INTERVAL_MS, () => this.check());
     this.endDowngradeLater(options.downgradeCheckMs);
   }
@@ -97,13 +110,25 @@ export class Versions {
       this.ports.timers.endOfTurn(() => this.decideClusterVersion());
   }
 
-  /** The cluster version was set: the storage follows, outside of the entry that set it. */
-  onClusterVersion(): void {
+  durableStorageVersion(): SemanticVersion {
+    const { backend } = this.ports.state();
+    return this.migration?.backend === backend ? this.migration.from : storageVersion(backend);
+  }
+
+  /** The entry after the consistent index sets the cluster version. The storage follows, outside of it. */
+  onClusterVersion(isLowered: boolean): void {
+    if (isLowered) this.loweredIndex = this.ports.state().backend.consistentIndex() + 1;
     const version = this.ports.state().membership.clusterVersion();
     if (version !== undefined) {
       this.ports.log.info('cluster version is updated', { 'cluster-version': minorText(version) });
     }
     this.ports.timers.endOfTurn(() => this.followClusterVersion());
+  }
+
+  /** A crash may have come between the lowering of the cluster version and its snapshot. */
+  private resumeDowngrade(): void {
+    const { membership, backend } = this.ports.state();
+    if (membership.downgrade().enabled) this.loweredIndex = backend.consistentIndex();
   }
 
   private check(): void {
@@ -119,16 +144,31 @@ export class Versions {
     const { membership, backend } = this.ports.state();
     const cluster = membership.clusterVersion();
     if (cluster === undefined || compareVersions(cluster, CLUSTER_UNDECIDED) === 0) return;
+    if (this.ports.snapshotIndex() < this.loweredIndex) {
+      this.ports.forceSnapshot(() => this.followClusterVersion());
+      return;
+    }
     const before = storageVersion(backend);
     if (compareVersions(before, minorOnly(cluster)) === 0) return;
     log.info('cluster version differs from storage version.', {
       'cluster-version': versionText(cluster),
       'storage-version': versionText(before),
     });
-    migrateStorage(backend, cluster, (version) => {
-      log.info('updated storage version', { 'new-storage-version': versionText(version) });
+    const migration = { backend, from: this.durableStorageVersion() };
+    const steps: SemanticVersion[] = [];
+    this.migration = migration;
+    migrateStorage(backend, cluster, (version) => steps.push(version));
+    backend.commit(() => {
+      if (this.migration === migration) this.migration = undefined;
+      this.logMigration(steps);
     });
-    const { enabled, targetVersion } = membership.downgrade();
+  }
+
+  private logMigration(steps: readonly SemanticVersion[]): void {
+    const { log } = this.ports;
+    for (const version of steps)
+      log.info('updated storage version', { 'new-storage-version': versionText(version) });
+    const { enabled, targetVersion } = this.ports.state().membership.downgrade();
     if (!enabled) return;
     log.info('The server is ready to downgrade', {
       'target-version': targetVersion,

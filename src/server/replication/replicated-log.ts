@@ -270,9 +270,14 @@ export class ReplicatedLog {
     return this.raft.applyConfChange(change);
   }
 
-  /** Takes a snapshot after the next applied entries. */
-  forceSnapshot(): void {
-    this.snapshots.force();
+  /** Of the last snapshot that the WAL records. */
+  get snapshotIndex(): Index {
+    return this.snapshots.savedIndex;
+  }
+
+  /** Calls `done` after a snapshot, if one can be taken now. */
+  forceSnapshot(done: () => void): void {
+    this.snapshots.force(done);
   }
 
   /** Entries that Raft was waiting for have been read back from the WAL. */

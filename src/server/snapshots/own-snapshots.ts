@@ -47,7 +47,6 @@ export class OwnSnapshots {
   private diskIndex: Index;
   private writing = false;
   private readonly whenWritten: (() => void)[] = [];
-  private isForced = false;
   /** The backend's `revisionsCostBytes` at the last snapshot. */
   private savedCostBytes = 0;
   /** Index of the last cut of the log in memory. */
@@ -92,11 +91,14 @@ export class OwnSnapshots {
     this.intervalTimer = timers.after(options.snapshotIntervalMs, () =>
       whenApplied(() => {
         this.awaitInterval();
-        const isInstalling = this.receivedIndex > this.diskIndex;
-        if (this.stopped || this.writing || isInstalling) return;
-        if (this.appliedIndex > this.diskIndex) this.write(this.appliedIndex);
+        if (this.canWrite()) this.write(this.appliedIndex);
       }),
     );
+  }
+
+  private canWrite(): boolean {
+    const isInstalling = this.receivedIndex > this.diskIndex;
+    return !this.stopped && !this.writing && !isInstalling && this.appliedIndex > this.diskIndex;
   }
 
   private purge(): void {
@@ -161,9 +163,12 @@ export class OwnSnapshots {
     });
   }
 
-  /** The next snapshot comes with the next applied entries, whatever their number. */
-  force(): void {
-    this.isForced = true;
+  /** Takes a snapshot unless one is being written, and calls `done` after it. If it can take none, it does not call. */
+  force(done: () => void): void {
+    this.ports.whenApplied(() => {
+      if (this.canWrite()) this.write(this.appliedIndex, true);
+      if (this.writing) this.whenWritten.push(done);
+    });
   }
 
   /** Called after each group of applied entries. */
@@ -177,7 +182,7 @@ export class OwnSnapshots {
     const renews = isReplayed && applied >= (this.renewalIndex ?? Number.POSITIVE_INFINITY);
     const isDue =
       applied - this.diskIndex > snapshotCount || costBytes > snapshotCostBytes || renews;
-    if (!this.writing && (isDue || hasV2Entries || this.isForced)) this.write(applied);
+    if (!this.writing && (isDue || hasV2Entries)) this.write(applied);
   }
 
   /** The snapshot of a leader is about to be written into the log: no older one may follow it. */
@@ -230,7 +235,7 @@ export class OwnSnapshots {
     raftLog.compact(keepFrom);
   }
 
-  private write(applied: Index): void {
+  private write(applied: Index, isForced = false): void {
     const { log } = this.ports;
     const state = this.ports.state();
     // The v2 store has the position of the database, and its entries must not apply twice.
@@ -242,9 +247,8 @@ export class OwnSnapshots {
       'local-member-applied-index': applied,
       'local-member-snapshot-index': this.diskIndex,
       'local-member-snapshot-count': this.ports.options.snapshotCount,
-      'snapshot-forced': this.isForced,
+      'snapshot-forced': isForced,
     });
-    this.isForced = false;
     this.savedCostBytes = state.backend.revisionsCostBytes();
     // The cut was taken now; what is applied while the database commits is not part of it.
     state.backend.commit(() => this.saveFile(cut));

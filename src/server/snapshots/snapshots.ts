@@ -114,9 +114,8 @@ export class Snapshots {
     this.own.onApplied(index);
   }
 
-  /** One of its own comes with the next applied entries. */
-  force(): void {
-    this.own.force();
+  force(done: () => void): void {
+    this.own.force(done);
   }
 
   renewLog(onSegment: () => void): void {
