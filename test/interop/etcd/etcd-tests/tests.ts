@@ -61,9 +61,15 @@ export const EXCEPTIONS: readonly Exception[] = [
   },
 ];
 
+/** What a test needs because of a difference that DIFFERENCES.md lists. It suits Go etcd too. */
+const ENVIRONMENTS: Readonly<Record<string, EtcdTest['env']>> = {
+  // Its part `corrupt` kills a member right after ten puts, and damages them in the database file.
+  TestHTTPLivezReadyzHandler: { ETCD_BACKEND_BATCH_INTERVAL: '100ms' },
+};
+
 export function testsOf(bed: TestBed, name: TestPackage): EtcdTest[] {
   const names = name === 'robustness' ? SCENARIOS : bed.names(name);
-  return names.map((test) => ({ package: name, name: test }));
+  return names.map((test) => ({ package: name, name: test, env: ENVIRONMENTS[test] }));
 }
 
 interface Run {
