@@ -120,3 +120,13 @@ test('a data directory whose parent is closed to us is used as it is', () => {
   prepareDataDir(disk, paths, silentLogger);
   assert.equal(disk.stat(paths.snapDir)?.kind, 'directory');
 });
+
+test('a received database stays if the WAL has its record', () => {
+  const disk = new MemoryDisk(new VirtualTime());
+  const paths = dataDirPaths({ dataDir: '/data', walDir: '' });
+  disk.makeDirectory(paths.snapDir);
+  for (const index of [5, 6])
+    disk.open(`${paths.snapDir}/${snapDbName(index)}`, { mode: 'create' }).close();
+  prepareDataDir(disk, paths, silentLogger, [6]);
+  assert.deepEqual(disk.list(paths.snapDir), [snapDbName(6)]);
+});

@@ -188,8 +188,16 @@ export function isFreeForWal(disk: Disk, walDir: string): boolean {
   return isUnused(disk, walDir, [PROBE_NAME, WAL_STAGING_NAME]);
 }
 
-/** Makes the directories, proves them writable and removes what earlier runs left half done. */
-export function prepareDataDir(disk: Disk, paths: DataDirPaths, logger: Logger): void {
+/**
+ * Makes the directories, proves them writable and removes what earlier runs left half done. The received
+ * databases of `recordedIndexes` stay until a later snapshot, because Go etcd may need them to start.
+ */
+export function prepareDataDir(
+  disk: Disk,
+  paths: DataDirPaths,
+  logger: Logger,
+  recordedIndexes: readonly number[] = [],
+): void {
   const directories = [paths.dataDir, paths.memberDir, paths.snapDir];
   for (const directory of directories) touchDirectory(disk, directory, logger);
   if (holdsWal(disk, paths.walDir)) {
@@ -201,8 +209,9 @@ export function prepareDataDir(disk: Disk, paths: DataDirPaths, logger: Logger):
     const staged = `${directory}/${SWAP_STAGING_NAME}`;
     if (disk.stat(staged) !== undefined) disk.removeTreeNow(staged);
   }
+  const keptNames = recordedIndexes.map(snapDbName);
   for (const name of disk.list(paths.snapDir)) {
-    if (!isLeftover(name)) continue;
+    if (!isLeftover(name) || keptNames.includes(name)) continue;
     const path = `${paths.snapDir}/${name}`;
     logger.info('found orphaned temporary file; deleting', { path });
     disk.removeNow(path);

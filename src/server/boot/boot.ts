@@ -229,7 +229,7 @@ class Boot {
     const { examination, paths } = this;
     for (const finding of this.heals) heal({ host, log, paths }, finding, replay);
     this.heals = [];
-    prepareDataDir(host.disk, paths, log);
+    prepareDataDir(host.disk, paths, log, replay.uninstalledIndexes);
     this.examination = undefined;
     // The lock of a replaced database has kept other processes away until now.
     examination?.close(examination.opened);

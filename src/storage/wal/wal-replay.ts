@@ -68,6 +68,8 @@ export interface WalReplay {
   readonly clusterId: bigint;
   /** The record that the log begins from; index 0 and term 0 if there is no other. */
   readonly snapshot: WalSnapshot;
+  /** Of the records above `snapshot`. Go etcd starts from one as soon as the commit reaches it. */
+  readonly uninstalledIndexes: readonly number[];
   /** The last one; zeros if there is none. */
   readonly hardState: HardState;
   /** Without gap up to `lastIndex`, all behind the snapshot; the oldest may be missing. */
@@ -90,7 +92,7 @@ export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalEr
   const listed = listSegments(disk, directory, logger);
   const found = findStart(disk, { directory, segments: listed, wanted: options.snapshot });
   if ('kind' in found) return found;
-  const { start, segments } = found;
+  const { start, segments, uninstalledIndexes } = found;
   const needed = segmentsFrom(segments, start.index);
   if ('kind' in needed) return needed;
 
@@ -102,7 +104,7 @@ export function replayWal(disk: Disk, options: ReplayOptions): WalReplay | WalEr
     );
     if (error !== undefined) return error;
   }
-  return log.result({ directory, segments });
+  return log.result({ directory, segments, uninstalledIndexes });
 }
 
 /** The entries after `index` that `matches` accepts. Reads the log again if memory lacks some. */
@@ -191,7 +193,9 @@ class LogReading {
     return walError('corrupt', `wal: ${segment.name} is missing its header records`);
   }
 
-  result(rest: Pick<WalReplay, 'directory' | 'segments'>): WalReplay | WalError {
+  result(
+    rest: Pick<WalReplay, 'directory' | 'segments' | 'uninstalledIndexes'>,
+  ): WalReplay | WalError {
     const { metadata, snapshot, list } = this;
     if (metadata === undefined) return walError('corrupt', 'wal: no metadata found');
     if (snapshot === undefined) return walError('conflict', 'wal: snapshot not found');

@@ -80,3 +80,8 @@ test('a purge keeps the segment of the record, although the next one is named be
   const { snapshot, segments } = world.replayed();
   assert.deepEqual([snapshot.index, segments.map(({ sequence }) => sequence)], [9, [1, 2]]);
 });
+
+test('a replay lists the snapshots that are recorded but not installed', () => {
+  const world = worldOf('@0 s0 1-3 c3 s2 s5 @4 c3 4-7 c6 s9');
+  assert.deepEqual(world.replayed().uninstalledIndexes, [9, 5]);
+});

@@ -29,6 +29,8 @@ export interface WalStart {
   readonly start: Position;
   /** Each segment after the record has an index above it, whatever its name says. */
   readonly segments: readonly SegmentName[];
+  /** Of the records above the start. */
+  readonly uninstalledIndexes: readonly number[];
 }
 
 interface SnapshotRecord extends Position {
@@ -68,10 +70,10 @@ export function findStart(disk: Disk, query: StartQuery): WalStart | WalError {
       ? records.find(({ index }) => index === wanted.index)
       : highest(records.filter(isIntact), commit ?? 0);
     if (commit !== undefined && chosen !== undefined && segment.index <= chosen.index)
-      return startAt(chosen, query);
+      return startAt(chosen, records, query);
   }
   // Go etcd and earlier releases start from a void record, and then delete the segments before it.
-  return startAt(wanted ? chosen : highest(records, commit ?? 0), query);
+  return startAt(wanted ? chosen : highest(records, commit ?? 0), records, query);
 }
 
 function isIntact({ index, lowestLaterIndex }: SnapshotRecord): boolean {
@@ -90,14 +92,19 @@ function highest(records: readonly SnapshotRecord[], commit: number): SnapshotRe
  * After a restart, Go etcd names a segment by the last entry in its WAL, which can be below a received
  * snapshot. The corrected index makes a replay read the record's segment, and a purge keep it.
  */
-function startAt(record: SnapshotRecord | undefined, { segments, wanted }: StartQuery): WalStart {
+function startAt(
+  record: SnapshotRecord | undefined,
+  records: readonly SnapshotRecord[],
+  { segments, wanted }: StartQuery,
+): WalStart {
   const { index, term } = wanted ?? record ?? { index: 0, term: 0 };
   const corrected = segments.map((segment) =>
     record !== undefined && segment.sequence > record.sequence
       ? { ...segment, index: Math.max(segment.index, index + 1) }
       : segment,
   );
-  return { start: { index, term }, segments: corrected };
+  const uninstalledIndexes = records.map((one) => one.index).filter((one) => one > index);
+  return { start: { index, term }, segments: corrected, uninstalledIndexes };
 }
 
 /** Each record's `lowestLaterIndex` covers the entries up to the next record. */
