@@ -52,14 +52,17 @@ export class ClusterOnVirtualTime {
   /** Sees what leaves of a snapshot, and may spoil it. */
   onSnapshotPiece: (bytes: Uint8Array) => void = () => undefined;
 
-  constructor(names: readonly string[], options: Partial<MemberOptions> = {}) {
-    const initialCluster = new Map(names.map((name) => [name, [urlOf(name)]]));
+  private readonly peerUrlOf: (name: string) => string;
+
+  constructor(names: readonly string[], options: Partial<MemberOptions> = {}, peerUrlOf = urlOf) {
+    this.peerUrlOf = peerUrlOf;
+    const initialCluster = new Map(names.map((name) => [name, [peerUrlOf(name)]]));
     for (const name of names) this.add(name, { ...options, initialCluster });
   }
 
   /** A member that has its options and was not started; `disk`: of an earlier life. */
   add(name: string, options: Partial<MemberOptions>, disk?: Disk): MemberOnVirtualTime {
-    this.options.set(name, { ...options, name, advertisePeerUrls: [urlOf(name)] });
+    this.options.set(name, { ...options, name, advertisePeerUrls: [this.peerUrlOf(name)] });
     return this.renew(name, disk);
   }
 
@@ -209,7 +212,7 @@ export class ClusterOnVirtualTime {
     question: PeerQuestion,
     done: (answer: PeerAnswer | undefined) => void,
   ): { cancel(): void } {
-    const asked = [...this.members].find(([name]) => urlOf(name) === question.url)?.[1];
+    const asked = [...this.members].find(([name]) => this.peerUrlOf(name) === question.url)?.[1];
     const late = this.time.after(question.timeoutMs, () => done(undefined));
     this.time.after(DELAY_MS, () => {
       const server = asked?.server;
