@@ -15,6 +15,13 @@ import {
 } from '../../../test/doubles/scripted-peers.js';
 import { MemberOnVirtualTime } from '../../../test/harness/virtual/member-on-virtual-time.js';
 import { newMemberMetrics } from '../metrics/metrics.js';
+import { configurationOf } from '../../cluster/membership.js';
+import {
+  ConfChangeType,
+  encodeConfChange,
+  EntryType,
+  newConfChange,
+} from '../../wire/gen/raftpb.js';
 import { boot } from './boot.js';
 import { joinOptionsOf } from './self-join.js';
 
@@ -255,6 +262,26 @@ test('--force-new-cluster acts, is ignored or refuses, and a start records the f
     assertOutcome(summaryOf(machine.boot()), expected, `${name}, at the next start`);
   }
   assert.match(new Machine([1], marked).refusal(moved).message, /still set from an earlier start/);
+});
+
+test('a third voter prevents a second force until its removal is committed', () => {
+  for (const [commit, expected] of [
+    [3, /3 of 4/],
+    [4, /5 of 5/],
+  ]) {
+    const machine = new Machine().serve();
+    machine.begin();
+    machine.time.advance(10);
+    const { wal, backend, raft, localId } = machine.results.pop();
+    const nodeId = configurationOf(backend).voters.find((id) => id !== localId);
+    const data = encodeConfChange(newConfChange({ type: ConfChangeType.removeNode, nodeId }));
+    const entries = [{ type: EntryType.confChange, term: 1, index: 4, data }];
+    const hardState = { ...raft.hardState(), commit };
+    wal.append({ entries, hardState }, () => wal.close(() => backend.abandon()));
+    machine.time.advance(10);
+    const marked = new Machine(undefined, { ...machine.files(), [MARKER]: '' });
+    assert.match(summaryOf(marked.boot(FORCE)), expected);
+  }
 });
 
 test('a cancelled boot releases the directory and does not call back', () => {

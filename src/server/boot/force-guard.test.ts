@@ -114,6 +114,9 @@ test('one of two voters is forced again, unless its peer responds', () => {
       ['this is a copy', { options: MOVED }, /^refuse .*earlier start/],
     ].map(([name, row, expected]) => [name, { members: '1 2', isMarked: true, ...row }, expected]),
   );
+  const { world } = start({ members: '1 2', isMarked: true, peers: { 2: NO_QUORUM } });
+  world.result();
+  assert.deepEqual(world.asked, ['1 /members', '2 /members']);
   for (const delayMs of [0, 1, 50, 102]) {
     const { world, pending } = start({ members: '1 2', isMarked: true });
     world.assertCancels(pending, delayMs);

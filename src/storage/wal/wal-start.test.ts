@@ -10,9 +10,10 @@ import {
   WAL_DIR,
   WalWorld,
 } from '../../../test/doubles/wal-world.js';
+import { silentLogger } from '../../base/log.js';
 import { encodeMetadata } from '../../wire/gen/etcdserverpb.js';
 import { RecordEncoder } from './wal-record.js';
-import { selectEntries } from './wal-replay.js';
+import { replayWal, selectEntries } from './wal-replay.js';
 import { segmentName } from './wal-segments.js';
 
 /** `@9` begins a segment with that index in its name, `1-8` are entries, `s5` is a snapshot and `c3` a commit. */
@@ -84,4 +85,22 @@ test('a purge keeps the segment of the record, although the next one is named be
 test('a replay lists the snapshots that are recorded but not installed', () => {
   const world = worldOf('@0 s0 1-3 c3 s2 s5 @4 c3 4-7 c6 s9');
   assert.deepEqual(world.replayed().uninstalledIndexes, [9, 5]);
+});
+
+test('only the last segment may end in a torn write', () => {
+  for (const [name, expected] of [
+    [segmentName(1, 5).name, 'wal-replay'],
+    [segmentName(0, 0).name, 'wal-error'],
+  ]) {
+    const world = worldOf('@0 s0 1-4 c4 @5 c4 5-6');
+    world.truncate(name, world.content(name).length - 9);
+    assert.equal(world.replay().kind, expected);
+  }
+});
+
+test("a replay from the caller's snapshot reads the segment of its record", () => {
+  const { disk } = worldOf('@0 s0 1-3 c3 s9 c9 @4 c9 10-12 c12 s11');
+  const snapshot = { index: 9, term: 1 };
+  const replay = replayWal(disk, { directory: WAL_DIR, logger: silentLogger, snapshot });
+  assert.deepEqual([replay.snapshot?.index, replay.entries?.length], [9, 3]);
 });
