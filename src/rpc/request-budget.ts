@@ -5,10 +5,14 @@
 // other connections, and health checks on the same one, are still served.
 
 import { CALL_OVERHEAD_BYTES, CALLS_HELD_MAX, SMALL_REQUEST_BYTES } from '../base/limits.js';
-import type { GrpcMethod } from './server-call.js';
 
 /** A single flow can take four fifths of the budget. */
 const FREE_FACTOR = 4;
+
+interface Method {
+  readonly kind: string;
+  readonly isLight?: boolean;
+}
 
 export interface Flow {
   bytes: number;
@@ -19,19 +23,18 @@ export interface Flow {
 /** The flows of one connection. */
 export class Flows {
   private readonly budget: RequestBudget;
-  private readonly byMethod = new Map<GrpcMethod, Flow>();
+  private readonly byMethod = new Map<Method, Flow>();
 
   constructor(budget: RequestBudget) {
     this.budget = budget;
   }
 
   /** A client stream has none. */
-  of(method: GrpcMethod): Flow | undefined {
+  of(method: Method): Flow | undefined {
     if (method.kind === 'stream') return undefined;
     let flow = this.byMethod.get(method);
     if (flow === undefined) {
-      const isLight = method.kind === 'unary' && method.isLight;
-      flow = { bytes: 0, callBytes: isLight ? 0 : callBytesOf(this.budget.bytesMax) };
+      flow = { bytes: 0, callBytes: method.isLight ? 0 : callBytesOf(this.budget.bytesMax) };
       this.byMethod.set(method, flow);
     }
     return flow;
