@@ -27,6 +27,7 @@ export interface RequestShape {
   readonly message: Uint8Array;
   /** A simple authentication token. */
   readonly token?: string;
+  readonly timeoutMs?: number;
   /** Writes this request's key into the message, which starts at `at`; undefined: all are equal. */
   readonly vary?: (target: Uint8Array, at: number) => void;
 }
@@ -265,13 +266,21 @@ interface RequestFrames {
 export function firstRequest(shape: RequestShape): RequestFrames {
   const block = [0x83, 0x86, 0x44, ...field(shape.path), 0x41, ...field('bench')];
   block.push(0x5f, ...field('application/grpc'), 0x40, ...field('te'), ...field('trailers'));
-  if (shape.token !== undefined) block.push(0x40, ...field('token'), ...field(shape.token));
+  for (const [name, value] of extraHeaders(shape))
+    block.push(0x40, ...field(name), ...field(value));
   return requestFrames(block, shape.message);
 }
 
 function laterRequest(shape: RequestShape): RequestFrames {
-  const fifth = shape.token === undefined ? [] : [0xc2];
-  return requestFrames([0x83, 0x86, ...fifth, 0xc1, 0xc0, 0xbf, 0xbe], shape.message);
+  const extra = extraHeaders(shape).map((_, i) => 0xc2 + i);
+  return requestFrames([0x83, 0x86, ...extra.reverse(), 0xc1, 0xc0, 0xbf, 0xbe], shape.message);
+}
+
+function extraHeaders({ token, timeoutMs }: RequestShape): (readonly [string, string])[] {
+  const headers: (readonly [string, string])[] = [];
+  if (token !== undefined) headers.push(['token', token]);
+  if (timeoutMs !== undefined) headers.push(['grpc-timeout', `${timeoutMs}m`]);
+  return headers;
 }
 
 /** A short string of HPACK, without Huffman coding. */

@@ -1,4 +1,4 @@
-// The scenes of the overload bench: five times as many puts as three members can do, two hundred
+// The scenes of the overload bench: more puts than three members can do, two hundred
 // logins at a time, ten thousand connections that do nothing.
 
 import assert from 'node:assert/strict';
@@ -23,7 +23,6 @@ const SECOND_MS = 1000;
 // -------------------------------------------------------------------------------------- overload
 
 const CAPACITY_MS = 6000;
-const TIMES_CAPACITY = 5;
 /** Of a lease, by other clients. */
 const RENEWALS_A_SECOND = 100;
 /** Normal is a second in which half the capacity was asked for, and all of it was done in time. */
@@ -35,9 +34,15 @@ class Answers implements OpenTally {
   readonly accepted = new Latencies();
   refused = 0;
   lostConnections = 0;
+  private readonly timeoutMs: number;
+
+  /** A response after `timeoutMs` has failed, because its caller has left. */
+  constructor(timeoutMs = Infinity) {
+    this.timeoutMs = timeoutMs;
+  }
 
   answered(code: number, tookMs: number): void {
-    if (code === 0) this.accepted.add(tookMs);
+    if (code === 0 && tookMs <= this.timeoutMs) this.accepted.add(tookMs);
     else this.refused++;
   }
 
@@ -51,7 +56,15 @@ class Answers implements OpenTally {
   }
 }
 
-export function overload(seconds: number): Scene {
+export interface OverloadShape {
+  readonly seconds: number;
+  readonly timesCapacity: number;
+  /** Puts per second, instead of a multiple of the measured capacity. */
+  readonly rate: number | undefined;
+  readonly timeoutMs: number | undefined;
+}
+
+export function overload({ seconds, timesCapacity, rate, timeoutMs }: OverloadShape): Scene {
   return async (kind, folder) => {
     const binary = kind.command.at(-1) ?? assert.fail('no program');
     // A fast machine fills the default quota within the run.
@@ -66,11 +79,11 @@ export function overload(seconds: number): Scene {
       const changes = await leaderChanges(cluster);
       const memory = (): number => memoryBytes(leader.pid ?? 0, 'VmRSS') / MIB;
       const beforeMib = memory();
-      const answers = new Answers();
+      const answers = new Answers(timeoutMs);
       const load = new OpenLoad(leader.clientPort, {
         connections: 100,
-        perSecond: capacity * TIMES_CAPACITY,
-        request: FILL_ROWS(),
+        perSecond: rate ?? capacity * timesCapacity,
+        request: { ...FILL_ROWS(), ...(timeoutMs !== undefined && { timeoutMs }) },
         tally: answers,
       });
       const renewals = new Answers();
