@@ -12,12 +12,16 @@ const WINDOW_BYTES_MAX = 16 * 1_048_576;
 /** The part of the memory for requests that the window may take. */
 const WINDOW_SHARE = 1 / 8;
 
-/** With this much work ahead of them, the apply loop and the WAL do not run idle. */
-const BACKLOG_ENTRIES = 512;
+/**
+ * With this much work ahead of them, the apply loop and the WAL do not run idle. A fast member takes what it
+ * applies in BACKLOG_US, because larger batches cost less.
+ */
+const BACKLOG_ENTRIES_MIN = 512;
+const BACKLOG_US = 50_000;
 const BACKLOG_BYTES = 2 * WAL_WRITE_BYTES_MAX;
 /**
  * A proposal shows in the backlog only once it is committed, and proposing is far cheaper than applying. So
- * beyond the first BACKLOG_ENTRIES, the window takes as many more in this time.
+ * beyond one backlog, the window takes another in this time.
  */
 export const WINDOW_GROWTH_MS = 10;
 
@@ -49,6 +53,9 @@ export class ProposalWindow {
   private lastLatencyUs = 0;
   private earlierLatencyUs = 0;
   private measuredUs = 0;
+  private backlogEntries = BACKLOG_ENTRIES_MIN;
+  private appliedCount = 0;
+  private tickUs = 0;
   /** What may still pass in the current WINDOW_GROWTH_MS, and when those began. */
   private growthLeft = 0;
   private growthSinceUs = Number.NEGATIVE_INFINITY;
@@ -77,16 +84,16 @@ export class ProposalWindow {
     const totalCount = this.count + count;
     const totalBytes = this.sizeBytes + sizeBytes;
     // The backlogs also hold the writes of other members, which must not starve those of this one.
-    if (totalCount < BACKLOG_ENTRIES && totalBytes < BACKLOG_BYTES) return true;
+    if (totalCount < this.backlogEntries && totalBytes < BACKLOG_BYTES) return true;
     if (nowUs - this.growthSinceUs >= WINDOW_GROWTH_MS * 1000) {
       this.growthSinceUs = nowUs;
-      this.growthLeft = BACKLOG_ENTRIES;
+      this.growthLeft = this.backlogEntries;
     }
     return (
       count < this.growthLeft &&
       totalCount < WINDOW_ENTRIES_MAX &&
       totalBytes < this.bytesMax &&
-      this.ports.applyBacklog() + count < BACKLOG_ENTRIES &&
+      this.ports.applyBacklog() + count < this.backlogEntries &&
       this.ports.walBacklogBytes() + sizeBytes < BACKLOG_BYTES
     );
   }
@@ -94,7 +101,7 @@ export class ProposalWindow {
   add(batch: ProposalBatch): void {
     this.batches.push(batch);
     this.count += batch.count;
-    if (this.count > BACKLOG_ENTRIES) this.growthLeft -= batch.count;
+    if (this.count > this.backlogEntries) this.growthLeft -= batch.count;
     this.sizeBytes += batch.sizeBytes;
   }
 
@@ -102,11 +109,19 @@ export class ProposalWindow {
   onApplied(id: number, nowUs: number): boolean {
     const { batches } = this;
     if (batches.length === 0 || id > batches[batches.length - 1].lastId) return false;
+    this.appliedCount++;
     while (batches.length > 0 && batches[0].lastId <= id) {
       this.remove(batches[0], nowUs);
       batches.shift();
     }
     return true;
+  }
+
+  tick(nowUs: number): void {
+    const count = (this.appliedCount * BACKLOG_US) / Math.max(nowUs - this.tickUs, BACKLOG_US);
+    this.backlogEntries = Math.min(Math.max(count, BACKLOG_ENTRIES_MIN), WINDOW_ENTRIES_MAX);
+    this.appliedCount = 0;
+    this.tickUs = nowUs;
   }
 
   /** What is in the window will not be applied, or not soon. */

@@ -19,8 +19,8 @@ function after(...rates) {
     forecast.tick(nowUs);
     assert.equal(forecast.onQueued(nowUs, false), false);
   }
-  const rejects = (count, seconds, laterUs = 0) =>
-    forecast.rejects(count, nowUs + laterUs, seconds * SECOND_US);
+  const rejects = (count, seconds, laterUs = 0, isFirst = false) =>
+    forecast.rejects(count, isFirst, nowUs + laterUs, nowUs + laterUs + seconds * SECOND_US);
   return { forecast, nowUs, rejects };
 }
 
@@ -42,9 +42,10 @@ test('nothing is rejected before half of its timeout, two measurements, or after
   assert.equal(after(10, 0, 10).rejects(1e6, 1), false);
 });
 
-test('for one timeout after a rejection, a write may wait for an eighth of it', () => {
+test('for one timeout after a rejection, a connection may queue 50 ms of writes', () => {
   const { rejects } = after(1024, 1024);
-  assert.deepEqual([rejects(4097, 4), rejects(512, 4), rejects(513, 4)], [true, false, true]);
+  assert.deepEqual([rejects(4097, 4), rejects(51, 4), rejects(52, 4)], [true, false, true]);
+  assert.deepEqual([rejects(4096, 4, 0, true), rejects(4097, 4, 0, true)], [false, true]);
   assert.equal(rejects(513, 4, 4 * SECOND_US), false);
   assert.equal(rejects(513, 4, 4 * SECOND_US - 1), true);
 });

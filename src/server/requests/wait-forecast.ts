@@ -9,8 +9,8 @@
 const PERIOD_US = 1_000_000;
 /** The part of its timeout for which a backlog must have lasted before a write is rejected. */
 const BACKLOG_PART = 1 / 2;
-/** The part that a write may spend in the queue during an overload. A longer queue serves no more. */
-const QUEUED_PART = 1 / 8;
+/** What a connection may have queued during an overload. A longer queue only adds garbage collection. */
+const OVERLOAD_WAIT_US = 50_000;
 
 export class WaitForecast {
   private backlogSinceUs = 0;
@@ -49,12 +49,16 @@ export class WaitForecast {
     this.appliedCount = 0;
   }
 
-  /** HOT: bench/suites/overload. If true, the caller must reject a write that has `aheadCount` before it. */
-  rejects(aheadCount: number, nowUs: number, timeoutUs: number): boolean {
+  /**
+   * HOT: bench/suites/overload. If true, the caller must reject a write that has `aheadCount` before it.
+   * `isFirst`: its connection has no other in the queue.
+   */
+  rejects(aheadCount: number, isFirst: boolean, nowUs: number, deadlineUs: number): boolean {
+    const timeoutUs = deadlineUs - nowUs;
     if (nowUs - this.backlogSinceUs < timeoutUs * BACKLOG_PART) return false;
     const waitUs = aheadCount / Math.max(this.lastPerUs, this.earlierPerUs);
-    const isOverloaded = nowUs - this.rejectedUs < timeoutUs;
-    if (waitUs <= (isOverloaded ? timeoutUs * QUEUED_PART : timeoutUs)) return false;
+    const isExcess = !isFirst && nowUs - this.rejectedUs < timeoutUs && waitUs > OVERLOAD_WAIT_US;
+    if (waitUs <= timeoutUs && !isExcess) return false;
     this.onRejected(nowUs);
     return true;
   }

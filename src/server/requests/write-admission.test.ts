@@ -212,6 +212,18 @@ for (const [budgetMib, applyBacklog, count] of [
   });
 }
 
+test('a fast member keeps what it applies in 50 ms in flight, until it slows down', () => {
+  const member = new Member();
+  member.send('a', 20_000);
+  for (let i = 0; i < 8; i++) member.apply();
+  member.time.advance(100);
+  member.apply();
+  assert.equal(member.log.length, 2048);
+  member.time.advance(200);
+  member.apply();
+  assert.equal(member.log.length, 512);
+});
+
 test('a proposal occupies the window after its caller has left', () => {
   const member = new Member();
   member.send('a', 512, { timeoutMs: 50 });

@@ -107,8 +107,9 @@ export class WriteAdmission<Item extends Write> {
   /** HOT: bench/load put. If true, the caller must reject the write. */
   rejects(source: object, deadlineUs: number): boolean {
     if (this.writes.size === 0) return false;
-    const nowUs = this.ports.nowUs();
-    return this.forecast.rejects(this.writes.countAhead(source), nowUs, deadlineUs - nowUs);
+    const ownCount = this.writes.countOf(source);
+    const aheadCount = this.writes.countAhead(ownCount);
+    return this.forecast.rejects(aheadCount, ownCount === 0, this.ports.nowUs(), deadlineUs);
   }
 
   /** Moves queued writes to the next batch while the window has space. */
@@ -151,6 +152,7 @@ export class WriteAdmission<Item extends Write> {
   }
 
   tick(nowUs: number): void {
+    this.window.tick(nowUs);
     this.forecast.tick(nowUs);
     this.priorityWrites.expire();
     this.writes.expire();

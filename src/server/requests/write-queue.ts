@@ -9,7 +9,6 @@ import { CALL_OVERHEAD_BYTES } from '../../base/limits.js';
 
 /** A connection's writes are taken in runs of this much memory, so that their responses share packets. */
 const RUN_BYTES = 65_536;
-const RUN_WRITES_MAX = RUN_BYTES / CALL_OVERHEAD_BYTES;
 
 export interface WriteQueuePorts<Write> {
   /** The reason why a write must not be proposed any more. */
@@ -40,11 +39,14 @@ export class WriteQueue<Write extends { readonly sizeBytes: number }> {
     this.ports = ports;
   }
 
-  /** About this many writes are taken before one that this connection adds now. */
-  countAhead(source: object): number {
+  countOf(source: object): number {
     const line = this.lines.get(source);
-    const ownCount = line === undefined ? 0 : line.writes.length - line.first;
-    return Math.min(this.size, Math.max(ownCount, RUN_WRITES_MAX) * this.lines.size);
+    return line === undefined ? 0 : line.writes.length - line.first;
+  }
+
+  /** About this many writes are taken before the next of a connection that has `ownCount`. */
+  countAhead(ownCount: number): number {
+    return Math.min(this.size, (ownCount + 1) * this.lines.size);
   }
 
   add(source: object, write: Write): void {
