@@ -53,6 +53,8 @@ test('for one timeout after a rejection, a connection may queue 50 ms of writes'
 test('a second without a queue or a rejection ends the backlog', () => {
   const { forecast, nowUs, rejects } = after(10, 10);
   assert.equal(rejects(1e6, 1, SECOND_US / 2), true);
+  const isOverloaded = (laterUs) => forecast.isOverloaded(nowUs + 1.5 * SECOND_US + laterUs);
+  assert.deepEqual([-1, 0].map(isOverloaded), [true, false]);
   assert.equal(forecast.onQueued(nowUs + 1.5 * SECOND_US - 1, true), false);
   assert.equal(forecast.onQueued(nowUs + 2.5 * SECOND_US - 1, true), true);
   assert.equal(rejects(1e6, 1, 4 * SECOND_US), false);

@@ -63,6 +63,10 @@ export class WaitForecast {
     return true;
   }
 
+  isOverloaded(nowUs: number): boolean {
+    return nowUs - this.rejectedUs < PERIOD_US;
+  }
+
   /** A write could not be served in time. */
   onRejected(nowUs: number): void {
     this.rejectedUs = nowUs;

@@ -23,6 +23,8 @@ export const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadl
 /** The request is in no log, and never will be. */
 export const ABANDONED = etcdError(Code.canceled, 'context canceled');
 
+/** In an overload, a write needs this many times a proposal's latency, so that few time out in Raft. */
+const OVERLOAD_MARGIN = 1.5;
 /** Queued writes whose callers have left may keep this part of the memory for requests. */
 const ABANDONED_SHARE = 1 / 8;
 
@@ -186,7 +188,8 @@ export class WriteAdmission<Item extends Write> {
     const nowUs = this.ports.nowUs();
     const isStalled = this.timeoutFrom(runningSinceUs) <= this.ports.running.at(nowUs);
     if (deadlineUs <= nowUs || isStalled) return DEADLINE_EXCEEDED;
-    if (deadlineUs - nowUs >= this.window.latencyUs) return undefined;
+    const margin = this.forecast.isOverloaded(nowUs) ? OVERLOAD_MARGIN : 1;
+    if (deadlineUs - nowUs >= margin * this.window.latencyUs) return undefined;
     this.forecast.onRejected(nowUs);
     return Errors.tooManyRequests;
   }
