@@ -50,11 +50,19 @@ test('for one timeout after a rejection, a connection may queue 50 ms of writes'
   assert.equal(rejects(513, 4, 4 * SECOND_US - 1), true);
 });
 
+test('an overload concerns only timeouts up to the longest that was missed', () => {
+  const { forecast, nowUs, rejects } = after(1024, 1024, 1024);
+  const covers = (seconds, laterUs = 0) =>
+    forecast.isOverloaded(nowUs + laterUs, seconds * SECOND_US);
+  assert.deepEqual([rejects(4097, 4), rejects(4097, 1)], [true, true]);
+  assert.deepEqual([covers(5), covers(5.001), covers(5, 4 * SECOND_US - 1)], [true, false, true]);
+  assert.equal(rejects(4097, 1, 4 * SECOND_US), true);
+  assert.deepEqual([covers(1, 4 * SECOND_US), covers(4, 4 * SECOND_US)], [true, false]);
+});
+
 test('a second without a queue or a rejection ends the backlog', () => {
   const { forecast, nowUs, rejects } = after(10, 10);
   assert.equal(rejects(1e6, 1, SECOND_US / 2), true);
-  const isOverloaded = (laterUs) => forecast.isOverloaded(nowUs + 1.5 * SECOND_US + laterUs);
-  assert.deepEqual([-1, 0].map(isOverloaded), [true, false]);
   assert.equal(forecast.onQueued(nowUs + 1.5 * SECOND_US - 1, true), false);
   assert.equal(forecast.onQueued(nowUs + 2.5 * SECOND_US - 1, true), true);
   assert.equal(rejects(1e6, 1, 4 * SECOND_US), false);

@@ -4,6 +4,8 @@
 // were rejected only then, the member would fall behind its sockets and work for callers that have left.
 // But a burst looks the same at first, and a member gets several times faster during one. So the forecast
 // is optimistic, and is used only when writes have been waiting for half of the caller's timeout.
+//
+// An overload is relative to a timeout: a queue that is too long for one caller may be short enough for another.
 
 /** The rate of applied writes is measured over this time. So much calm ends a backlog, and an overload. */
 const PERIOD_US = 1_000_000;
@@ -11,11 +13,15 @@ const PERIOD_US = 1_000_000;
 const BACKLOG_PART = 1 / 2;
 /** What a connection may have queued during an overload. A longer queue only adds garbage collection. */
 const OVERLOAD_WAIT_US = 50_000;
+/** The timeouts of one client differ slightly when they arrive. */
+const TIMEOUT_TOLERANCE = 1.25;
 
 export class WaitForecast {
   private backlogSinceUs = 0;
   private queuedUs = Number.NEGATIVE_INFINITY;
-  private rejectedUs = Number.NEGATIVE_INFINITY;
+  private overloadEndUs = 0;
+  /** The longest timeout that has been too short in this overload. */
+  private missedTimeoutUs = 0;
   private periodSinceUs = 0;
   private appliedCount = 0;
   /** Of the last two periods. Infinity if nothing was applied: a stall can end at any moment. */
@@ -28,7 +34,7 @@ export class WaitForecast {
     this.queuedUs = nowUs;
     if (!isNew) return false;
     this.backlogSinceUs = nowUs;
-    this.rejectedUs = Number.NEGATIVE_INFINITY;
+    this.overloadEndUs = 0;
     this.periodSinceUs = nowUs;
     this.appliedCount = 0;
     this.lastPerUs = Infinity;
@@ -57,19 +63,28 @@ export class WaitForecast {
     const timeoutUs = deadlineUs - nowUs;
     if (nowUs - this.backlogSinceUs < timeoutUs * BACKLOG_PART) return false;
     const waitUs = aheadCount / Math.max(this.lastPerUs, this.earlierPerUs);
-    const isExcess = !isFirst && nowUs - this.rejectedUs < timeoutUs && waitUs > OVERLOAD_WAIT_US;
-    if (waitUs <= timeoutUs && !isExcess) return false;
-    this.onRejected(nowUs);
-    return true;
+    if (waitUs > timeoutUs) {
+      this.onMissed(nowUs, timeoutUs);
+      return true;
+    }
+    const isExcess = !isFirst && waitUs > OVERLOAD_WAIT_US && this.isOverloaded(nowUs, timeoutUs);
+    if (isExcess) this.prolong(nowUs, timeoutUs);
+    return isExcess;
   }
 
-  isOverloaded(nowUs: number): boolean {
-    return nowUs - this.rejectedUs < PERIOD_US;
+  isOverloaded(nowUs: number, timeoutUs: number): boolean {
+    return nowUs < this.overloadEndUs && timeoutUs <= this.missedTimeoutUs * TIMEOUT_TOLERANCE;
   }
 
   /** A write could not be served in time. */
-  onRejected(nowUs: number): void {
-    this.rejectedUs = nowUs;
+  onMissed(nowUs: number, timeoutUs: number): void {
+    const earlierUs = nowUs < this.overloadEndUs ? this.missedTimeoutUs : 0;
+    this.missedTimeoutUs = Math.max(earlierUs, timeoutUs);
+    this.prolong(nowUs, timeoutUs);
+  }
+
+  private prolong(nowUs: number, timeoutUs: number): void {
+    this.overloadEndUs = Math.max(this.overloadEndUs, nowUs + timeoutUs);
     this.queuedUs = nowUs;
   }
 }

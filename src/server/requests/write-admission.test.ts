@@ -369,11 +369,16 @@ test('a burst that is read slowly is served if the member then gets faster', () 
   assert.deepEqual(member.outcomes, { 'a ok': 14_700 });
 });
 
-test('clients that each wait for most of their timeout are all served', () => {
+test('clients that each wait for most of their timeout are all served, also beside a hasty one', () => {
   const member = new Member();
-  const refill = () => member.send('a', 8000 - member.proposals.pending, { timeoutMs: 5000 });
+  const refill = () => {
+    member.send('a', 8000 - member.proposals.pending, { timeoutMs: 5000 });
+    member.send('hasty', 200, { timeoutMs: 100 });
+  };
   member.serve(20, 2000, refill);
-  assert.deepEqual(Object.keys(member.outcomes), ['a ok']);
+  const own = Object.keys(member.outcomes).filter((outcome) => outcome.startsWith('a '));
+  assert.deepEqual(own, ['a ok']);
+  assert.ok(member.outcomes[`hasty ${REJECTED}`] > 0);
 });
 
 test('a lasting overload is rejected on arrival, and only its own connection', () => {

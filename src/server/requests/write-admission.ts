@@ -186,11 +186,13 @@ export class WriteAdmission<Item extends Write> {
   private failureOf({ caller, deadlineUs, runningSinceUs }: Item): EtcdError | undefined {
     if (caller?.isAbandoned?.()) return ABANDONED;
     const nowUs = this.ports.nowUs();
-    const isStalled = this.timeoutFrom(runningSinceUs) <= this.ports.running.at(nowUs);
+    const runningUs = this.ports.running.at(nowUs);
+    const isStalled = this.timeoutFrom(runningSinceUs) <= runningUs;
     if (deadlineUs <= nowUs || isStalled) return DEADLINE_EXCEEDED;
-    const margin = this.forecast.isOverloaded(nowUs) ? OVERLOAD_MARGIN : 1;
+    const timeoutUs = deadlineUs - nowUs + (runningUs - runningSinceUs);
+    const margin = this.forecast.isOverloaded(nowUs, timeoutUs) ? OVERLOAD_MARGIN : 1;
     if (deadlineUs - nowUs >= margin * this.window.latencyUs) return undefined;
-    this.forecast.onRejected(nowUs);
+    this.forecast.onMissed(nowUs, timeoutUs);
     return Errors.tooManyRequests;
   }
 }
