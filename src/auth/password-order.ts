@@ -5,8 +5,8 @@
 //
 // After a few wrong guesses a source pauses, longer each time, whether its user exists or not.
 // Each pause is followed by a round. It covers the requests that have arrived by then, and ends
-// early after `GUESSES_PER_ROUND` wrong guesses. Other hosts are not affected, so guesses lock no
-// user out.
+// early after `GUESSES_PER_ROUND` wrong guesses. A right password from the same host waits behind
+// the guesses. Other hosts are not affected.
 
 import { type Link, LinkedQueue } from '../base/linked-queue.js';
 import { RecentMap } from '../base/recent-map.js';

@@ -28,6 +28,7 @@ test('one flow gets four fifths of the budget, and the next four fifths of the r
 test('a light method is charged only its requests', () => {
   const flows = new Flows(new RequestBudget(64 * MIB));
   assert.equal(flows.of({ kind: 'unary', isLight: true }).callBytes, 0);
+  assert.equal(flows.of({ kind: 'stream' }), undefined);
 });
 
 test("a flow's first call passes if it fits, is small, or is alone", () => {

@@ -69,7 +69,8 @@ export const MEMBER_ENTRIES = {
   forced: {
     purpose: 'The last start had `--force-new-cluster`',
     writer: 'A start with that flag',
-    damage: 'Only its existence counts. Without it, the flag acts again.',
+    damage:
+      'Only its existence counts. Without it, the flag acts again. With [two voters](RESTORE.md#forcing-a-new-cluster), it can also act beside the file.',
   },
   repair: {
     purpose: 'The progress of a replacement',

@@ -4,9 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { grpcFields } from '../../../test/doubles/raw-http2.js';
 import { RpcWorld } from '../../../test/doubles/rpc-world.js';
+import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 import { createPrng } from '../../host/prng.js';
 import { FrameType } from '../../wire/http2/frames.js';
+import { ConnectionIntake, RequestIntake } from './request-intake.js';
 
 const MIB = 1_048_576;
 const BUDGET_BYTES = 32 * MIB;
@@ -179,4 +181,94 @@ test('whatever is sent, canceled and answered, every other call completes', () =
     world.send(channels[0], 10, MIB);
     assert.equal(world.heldBytes(), SHARE_BYTES, 'nothing is left charged');
   }
+});
+
+/** Connections that each may hold one request of 100 bytes, without a network. */
+function intakeOf(requestsCount) {
+  const time = new VirtualTime();
+  const server = new RequestIntake(time, 100 * requestsCount);
+  const events = [];
+  const connect = (name) => {
+    const intake = new ConnectionIntake(server, (isNarrow) => events.push(`${name} ${isNarrow}`));
+    const begin = (sizeBytes = 100) => intake.begin(sizeBytes, () => events.push(name));
+    return { intake, begin };
+  };
+  const drain = (ms = 0) => {
+    time.advance(ms);
+    return events.splice(0).join();
+  };
+  return { time, server, connect, drain };
+}
+
+test('a request alone is invited whatever its size, and a small one does not overtake', () => {
+  const { connect, drain, server } = intakeOf(10);
+  const { intake, begin } = connect('a');
+  const huge = begin(5000);
+  assert.equal(huge.state, 'invited');
+  intake.end(huge);
+  const requests = [200, 700, 1].map(begin);
+  assert.deepEqual(
+    requests.map(({ state }) => state),
+    ['invited', 'waiting', 'waiting'],
+  );
+  assert.equal(drain(), 'a true');
+  intake.end(requests[1]);
+  assert.deepEqual([drain(), server.waiting.size], ['a', 0]);
+  intake.end(requests[2]);
+  intake.end(requests[0]);
+  assert.equal(drain(), 'a false');
+});
+
+test('a request that leaves while it waits frees nothing, and ends the narrow windows', () => {
+  const { connect, drain, server } = intakeOf(1);
+  const [a, b, c] = ['a', 'b', 'c'].map(connect);
+  a.intake.onArrived(100, undefined);
+  a.intake.onArrived(100, undefined);
+  const waiting = b.begin();
+  assert.equal(drain(), 'a true,b true');
+  b.intake.end(waiting);
+  assert.deepEqual([drain(), server.waiting.size], ['b false', 0]);
+  assert.equal(c.begin().state, 'waiting');
+});
+
+test('a connection that was invited waits behind the others', () => {
+  const { connect, drain } = intakeOf(1);
+  const [a, b] = ['a', 'b'].map(connect);
+  const [first, second] = [a.begin(), a.begin(), a.begin(), b.begin()];
+  drain();
+  a.intake.end(first);
+  assert.equal(drain(), 'a');
+  a.intake.end(second);
+  assert.equal(drain(), 'b');
+});
+
+test('invitations lapse after a whole second without an arrival, each time', () => {
+  const { connect, drain, time, server } = intakeOf(2);
+  const [a, b, c] = ['a', 'b', 'c'].map(connect);
+  for (let round = 0; round < 2; round++) {
+    const [arriving, stalled, waiting] = [a.begin(), b.begin(), c.begin()];
+    drain(500);
+    const arrived = a.intake.onArrived(100, arriving);
+    const other = connect('d');
+    other.intake.end(other.begin());
+    drain(1499);
+    assert.equal(waiting.state, 'waiting');
+    drain(1);
+    assert.equal(waiting.state, 'invited');
+    drain(3000);
+    for (const [{ intake }, request] of [
+      [a, arrived],
+      [b, stalled],
+      [c, waiting],
+    ])
+      intake.end(request);
+  }
+  c.begin(5000);
+  a.begin();
+  server.close();
+  assert.equal(
+    time.runUntil(() => false),
+    false,
+    'no timer is left',
+  );
 });

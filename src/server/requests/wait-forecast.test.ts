@@ -67,3 +67,30 @@ test('a second without a queue or a rejection ends the backlog', () => {
   assert.equal(forecast.onQueued(nowUs + 2.5 * SECOND_US - 1, true), true);
   assert.equal(rejects(1e6, 1, 4 * SECOND_US), false);
 });
+
+test('a new backlog forgets the rates and the overload of the last one', () => {
+  const { forecast, nowUs } = after(10, 10);
+  forecast.onMissed(nowUs, 60 * SECOND_US);
+  for (let i = 0; i < 5000; i++) forecast.onApplied();
+  let atUs = nowUs + 10 * SECOND_US;
+  forecast.onQueued(atUs, true);
+  assert.equal(forecast.isOverloaded(atUs, SECOND_US), false);
+  assert.equal(forecast.onQueued(atUs + SECOND_US - 1, true), false);
+  const rejects = (count) => forecast.rejects(count, true, atUs, atUs + SECOND_US);
+  const passSecond = () => {
+    for (let i = 0; i < 1024; i++) forecast.onApplied();
+    atUs += SECOND_US;
+    forecast.tick(atUs);
+    return [1024, 1025].map(rejects);
+  };
+  atUs += SECOND_US / 2;
+  assert.equal(rejects(1e6), false);
+  atUs -= SECOND_US / 2;
+  assert.deepEqual([...passSecond(), ...passSecond()], [false, false, false, true]);
+});
+
+test('a write that is queued does not prolong an overload', () => {
+  const { forecast, nowUs, rejects } = after(1024, 1024);
+  assert.deepEqual([rejects(4097, 4), rejects(1, 4, SECOND_US)], [true, false]);
+  assert.equal(forecast.isOverloaded(nowUs + 4 * SECOND_US, SECOND_US), false);
+});

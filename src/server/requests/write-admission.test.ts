@@ -413,3 +413,107 @@ test('a stop fails the queued writes, also one that a callback submits', () => {
   const stopped = Errors.stopped.message;
   assert.deepEqual(member.outcomes, { [`a ${stopped}`]: 601, [`late ${stopped}`]: 1 });
 });
+
+/** Two proposals have each taken a second, and the queue is long. */
+function slowMember() {
+  const member = new Member();
+  member.time.advance(100_000);
+  member.send('filler', 3000);
+  for (let round = 0; round < 2; round++) {
+    member.time.advance(1001);
+    member.apply();
+  }
+  return member;
+}
+
+test("a write needs one proposal's time, and half as much again once a similar one was late", () => {
+  const isRejected = (member, key, timeoutMs) => {
+    member.send(key, 1, { timeoutMs });
+    member.proposals.expire(member.time.monotonicUs());
+    return `${key} ${REJECTED}` in member.outcomes;
+  };
+  const member = slowMember();
+  const outcomes = [1001, 1000, 1300, 1200].map((ms, i) => isRejected(member, `w${i}`, ms));
+  assert.deepEqual(outcomes, [false, true, false, true]);
+});
+
+test('a late write starts an overload for its whole timeout, which spares first writes', () => {
+  const member = slowMember();
+  member.send('late', 2000, { timeoutMs: 4200 });
+  member.serve(4, 400);
+  assert.ok(member.outcomes[`late ${REJECTED}`] > 0);
+  member.send('busy', 100);
+  for (let i = 0; i < 50; i++) member.send(`idle ${i}`, 1);
+  const rejects = (source) => member.proposals.rejects(source, member.time.monotonicUs() + 4e6);
+  member.send('one', 1);
+  assert.deepEqual([rejects({}), rejects(member.sources.one)], [false, true]);
+  member.serve(1, 100_000);
+  assert.equal(rejects(member.sources.one), false, 'the queue is empty');
+});
+
+test('a backlog lasts while writes are queued, also without new ones', () => {
+  const member = new Member();
+  member.send('a', 6000);
+  member.serve(5, 1000);
+  member.apply();
+  member.apply();
+  member.send('b', 10_000, { timeoutMs: 4000 });
+  assert.ok(member.outcomes[`b ${REJECTED}`] > 5000);
+});
+
+test('a revocation whose caller has left is dropped at the next tick', () => {
+  const member = new Member();
+  member.hasLeader = false;
+  member.send('a', 512);
+  member.send('b', 1, { kind: RequestKind.leaseRevoke, caller: { isAbandoned: () => true } });
+  member.time.advance(100);
+  assert.deepEqual(member.outcomes, { 'b context canceled': 1 });
+});
+
+test('without a leader, ticks add nothing to a full batch', () => {
+  const member = new Member();
+  member.hasLeader = false;
+  member.send('a', 600);
+  member.time.advance(1050);
+  member.hasLeader = true;
+  member.proposals.flush();
+  assert.equal(member.runs(), 'a512');
+});
+
+for (const [name, openedTerm, runs] of [
+  ['a later term frees the window of', 3, 'a512 b100'],
+  ['their own term keeps the window of', 2, 'a512'],
+]) {
+  test(`the first entry of ${name} proposals whose callers have left`, () => {
+    const member = new Member();
+    member.send('a', 512, { timeoutMs: 10 });
+    member.time.advance(100);
+    member.send('b', 100);
+    member.term = openedTerm;
+    member.proposals.onTermOpened(openedTerm);
+    member.time.advance(0);
+    assert.equal(member.runs(), runs);
+  });
+}
+
+test('a batch that Raft drops takes no space', () => {
+  const member = new Member({ propose: () => false });
+  member.send('a', 512);
+  member.send('a', 100);
+  assert.deepEqual(member.outcomes, { 'a raft proposal dropped': 612 });
+});
+
+test("progress does not prolong a proposal to a former leader, nor a committed one's response", () => {
+  const member = new Member({ repetition: undefined });
+  member.send('a', 100);
+  member.serve(1, 10);
+  member.proposals.onLeaderChanged();
+  member.serve(6.1, 10);
+  assert.ok(member.outcomes[`a ${Errors.timeout.message}`] > 20);
+  const other = new Member();
+  other.send('a', 1);
+  other.time.advance(6000);
+  other.proposals.onCommitted(other.ids.ownCounter(other.log[0].header.id));
+  other.time.advance(1000);
+  assert.deepEqual(other.outcomes, { [`a ${Errors.timeout.message}`]: 1 });
+});
