@@ -108,7 +108,8 @@ test('processes on one machine share ports, locks and disk space', async () => {
 
     const killed = await run(a, defrag, { fault: { call: 'rename', nth: 1, effect: 'kill' } });
     assert.deepEqual([killed.exitCode, killed.hasFaulted], [137, true]);
-    const failing = startMember(a, flags, { fault: { call: 'write', nth: 1, effect: 'EIO' } });
+    // Not a write, because the first may be to the checksum cache, which a member can do without.
+    const failing = startMember(a, flags, { fault: { call: 'sync', nth: 1, effect: 'EIO' } });
     await assertFails(failing, 1, /"level":"fatal".*EIO/);
   });
 });
