@@ -93,6 +93,8 @@ for (const [name, slowOnes, expected] of [
   });
 
 scenario('a read at the leader takes about one round trip', 3, async (cluster) => {
+  // One slow sync would shift the median of the second load, which lasts 100 ms.
+  cluster.diskLatencyUsMax = 4000;
   for (const member of cluster.members) shapeLinks(cluster, member, { delayUs: 15_000 });
   const client = clientOf(cluster, cluster.leader());
   for (const intervalMs of [20, 1]) {

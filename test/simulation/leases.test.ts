@@ -69,9 +69,11 @@ test('a clock that runs slowly ends them late', () => {
 });
 
 test('a member that measures by the wall clock is found when that is set', () => {
-  assertFound(/: early$|: late$|is still there$/, (real) =>
-    withClock(real, { monotonicUs: () => real.clock.wallUs() }),
-  );
+  assertFound(/: early$|: late$|is still there$/, (real) => {
+    // The deadlines of the calls are on the true clock, and a write past its deadline is not proposed.
+    const offsetUs = real.clock.wallUs() - real.clock.monotonicUs();
+    return withClock(real, { monotonicUs: () => real.clock.wallUs() - offsetUs });
+  });
 });
 
 const S = 1_000_000;

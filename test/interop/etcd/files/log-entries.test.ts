@@ -174,6 +174,8 @@ test(`Go reads what clients put into the log (SEED=${SEED})`, { skip }, () => {
   for (const [path, count] of byMethod) console.log(`${path}: ${count}`);
   console.log(`Go reads ${judge.count} of ${judge.count} entries`);
   for (const path of ALWAYS_WRITE) assert.ok(byMethod.has(path), `${path}: none`);
+  // Hashes and defragmentations that the requests have started.
+  member.time.settle();
   member.abandon();
 });
 
