@@ -93,12 +93,10 @@ for (const [name, slowOnes, expected] of [
   });
 
 scenario('a read at the leader takes about one round trip', 3, async (cluster) => {
-  // One slow sync would shift the median of the second load, which lasts 100 ms.
-  cluster.diskLatencyUsMax = 4000;
   for (const member of cluster.members) shapeLinks(cluster, member, { delayUs: 15_000 });
   const client = clientOf(cluster, cluster.leader());
   for (const intervalMs of [20, 1]) {
-    const samples = await steadyLoad(cluster, client, { durationMs: 100 * intervalMs, intervalMs });
+    const samples = await steadyLoad(cluster, client, { durationMs: 2000, intervalMs });
     assert.ok(medianMs(samples, 'read') <= 36, `${medianMs(samples, 'read')} ms`);
   }
 });
