@@ -204,7 +204,7 @@ export const JWT_KEYS_LOOK_MS = 10_000;
 export const JWT_KEY_BYTES_MAX = 65_536;
 /** bcrypt looks no further. */
 export const PASSWORD_BYTES_MAX = 72;
-/** A login that is longer is nobody's: a name has 32 KiB at most. A thousand of them may wait. */
+/** A login that is longer is nobody's: a name has 32 KiB at most. */
 export const LOGIN_BYTES_MAX = 36_864;
 /** A login or write whose user changed meanwhile is tried again so often. */
 export const AUTH_CHANGES_OUTLIVED_MAX = 8;

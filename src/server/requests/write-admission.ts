@@ -1,5 +1,6 @@
 // Decides when the write of a client is proposed. It waits as long as its caller would, and is rejected
-// only if it cannot be served in time. Its memory is bounded by the RPC layer's request budget.
+// only if it cannot be served in time, or as the excess of a lasting overload. Its memory is bounded by
+// the RPC layer's request budget.
 //
 // A write passes at once while the proposal window has space, and otherwise joins its connection's queue.
 // A rejected write is in no log, and is safe to retry. The member's own proposals, such as the revocation
