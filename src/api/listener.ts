@@ -164,6 +164,8 @@ export class Listener {
       },
       onDisconnect: disconnectLog(options.log, clock),
       ...options.budgets,
+      onOverBudget: (source, deadlineUs) =>
+        this.server?.requests.proposals.onOverBudget(source, deadlineUs),
       receiveBytesMax: options.requestBytesMax + GRPC_OVERHEAD_BYTES,
       concurrentStreamsMax: options.concurrentStreamsMax,
       keepalive: options.keepalive,

@@ -236,33 +236,58 @@ export function writeFor(
   answer: Answer,
 ): void {
   const { kind, bytes, response } = request;
-  const { deadlineUs } = call;
-  const isAboutUsers = kind >= RequestKind.authEnable;
-  const attempt = (attemptsLeft: number, isUpToDate: boolean): void => {
-    const author = identityOf(server, call);
-    if (isEtcdError(author)) return answer(author);
-    const refusal = bytes.length === 0 ? undefined : userRefusal(server, author);
-    if (refusal === undefined) {
-      const proposal = { kind, bytes, deadlineUs, author, response };
-      writeTraced(server, call, proposal, (outcome) => {
-        const isOld = outcome === Errors.authOldRevision || outcome === Errors.userEmpty;
-        const now = isOld ? identityOf(server, call) : author;
-        // A signed token names the revision that it was made at, for ever.
-        const isNewer = !isEtcdError(now) && now.authRevision > author.authRevision;
-        if (isNewer && attemptsLeft > 0 && !call.isOver()) attempt(attemptsLeft - 1, isUpToDate);
-        else answer(outcome);
-      });
-    } else if (isUpToDate) {
-      answer((isAboutUsers ? server.state.auth.rootRefusal(author) : undefined) ?? refusal);
-    } else {
-      // This member may not know yet that the user was added, or authentication turned off.
-      attemptAfterRead(attemptsLeft);
-    }
-  };
-  const attemptAfterRead = (attemptsLeft: number): void =>
-    server.read((error) => (error === undefined ? attempt(attemptsLeft, true) : answer(error)));
+  const attemptsLeft = AUTH_CHANGES_OUTLIVED_MAX;
+  const write = { server, call, kind, bytes, response, answer, attemptsLeft, isUpToDate: false };
   // These entries are authorized by name alone, so a lagging member would accept an old password's token.
-  const needsRead = isAboutUsers && kind !== RequestKind.authStatus && rechecksOpenCalls(server);
-  if (needsRead) attemptAfterRead(AUTH_CHANGES_OUTLIVED_MAX);
-  else attempt(AUTH_CHANGES_OUTLIVED_MAX, false);
+  const needsRead =
+    isAboutUsers(kind) && kind !== RequestKind.authStatus && rechecksOpenCalls(server);
+  if (needsRead) attemptAfterRead(write);
+  else attempt(write);
+}
+
+/** A record instead of closures, because garbage collection copies it while the write waits. */
+interface CallerWrite extends Pick<Proposal, 'kind' | 'bytes' | 'response'> {
+  readonly server: WriteServer;
+  readonly call: ServerCall;
+  readonly answer: Answer;
+  attemptsLeft: number;
+  isUpToDate: boolean;
+}
+
+function isAboutUsers(kind: number): boolean {
+  return kind >= RequestKind.authEnable;
+}
+
+function attempt(write: CallerWrite): void {
+  const { server, call, kind, bytes, response, answer } = write;
+  const author = identityOf(server, call);
+  if (isEtcdError(author)) return answer(author);
+  const refusal = bytes.length === 0 ? undefined : userRefusal(server, author);
+  if (refusal === undefined) {
+    const proposal = { kind, bytes, deadlineUs: call.deadlineUs, author, response };
+    writeTraced(server, call, proposal, (outcome) => {
+      const isOld = outcome === Errors.authOldRevision || outcome === Errors.userEmpty;
+      if (isOld && mayRepeat(write, author)) {
+        write.attemptsLeft--;
+        attempt(write);
+      } else write.answer(outcome);
+    });
+  } else if (write.isUpToDate) {
+    answer((isAboutUsers(kind) ? server.state.auth.rootRefusal(author) : undefined) ?? refusal);
+  } else {
+    // This member may not know yet that the user was added, or authentication turned off.
+    attemptAfterRead(write);
+  }
+}
+
+function mayRepeat({ server, call, attemptsLeft }: CallerWrite, author: Identity): boolean {
+  const now = identityOf(server, call);
+  // A signed token names the revision that it was made at, for ever.
+  const isNewer = !isEtcdError(now) && now.authRevision > author.authRevision;
+  return isNewer && attemptsLeft > 0 && !call.isOver();
+}
+
+function attemptAfterRead(write: CallerWrite): void {
+  write.isUpToDate = true;
+  write.server.read((error) => (error === undefined ? attempt(write) : write.answer(error)));
 }

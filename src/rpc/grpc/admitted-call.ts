@@ -110,10 +110,13 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
     const { flow } = this;
     if (flow === undefined) return true;
     this.setCharge(0);
-    const fits = this.server.requests.fits(flow, sizeBytes);
-    if (fits) this.setCharge(flow.callBytes + sizeBytes);
-    else this.rejectUnread(Errors.tooManyRequests, sizeBytes);
-    return fits;
+    if (this.server.requests.fits(flow, sizeBytes)) {
+      this.setCharge(flow.callBytes + sizeBytes);
+      return true;
+    }
+    this.server.options.onOverBudget?.(this.source, this.deadlineUs);
+    this.rejectUnread(Errors.tooManyRequests, sizeBytes);
+    return false;
   }
 
   /** The same for a request that the server has asked for, and must not reject. */

@@ -26,6 +26,8 @@ export interface GrpcServerOptions {
   readonly largestReaderBytes?: number;
   /** What requests without an answer may take on all of them; REQUESTS_HELD_BYTES_MAX otherwise. */
   readonly requestsBytesMax?: number;
+  /** A call of this connection has been rejected because of that limit. */
+  readonly onOverBudget?: (source: object, deadlineUs: number) => void;
   /** Announced as SETTINGS_MAX_CONCURRENT_STREAMS (etcd: 4294967295). */
   readonly concurrentStreamsMax: number;
   /** Least distance of the clients' pings; our own pings and how long we wait for an answer. */

@@ -161,6 +161,11 @@ export class Proposals {
     return this.admission.rejects(source, deadlineUs);
   }
 
+  /** HOT: bench/suites/overload. The RPC layer has rejected a call for lack of memory. */
+  onOverBudget(source: object, deadlineUs: number): void {
+    this.admission.onOverBudget(source, deadlineUs);
+  }
+
   /** HOT: bench/micro/server. Adds the write to the next batch. */
   private start({ request, answer, caller, deadlineUs, sinceUs, runningSinceUs }: Submitted): void {
     const ports = this.ports;

@@ -42,9 +42,9 @@ test('nothing is rejected before half of its timeout, two measurements, or after
   assert.equal(after(10, 0, 10).rejects(1e6, 1), false);
 });
 
-test('for one timeout after a rejection, a connection may queue 50 ms of writes', () => {
+test('for one timeout after a rejection, a connection may queue 15 ms of writes', () => {
   const { rejects } = after(1024, 1024);
-  assert.deepEqual([rejects(4097, 4), rejects(51, 4), rejects(52, 4)], [true, false, true]);
+  assert.deepEqual([rejects(4097, 4), rejects(15, 4), rejects(16, 4)], [true, false, true]);
   assert.deepEqual([rejects(4096, 4, 0, true), rejects(4097, 4, 0, true)], [false, true]);
   assert.equal(rejects(513, 4, 4 * SECOND_US), false);
   assert.equal(rejects(513, 4, 4 * SECOND_US - 1), true);
@@ -93,4 +93,22 @@ test('a write that is queued does not prolong an overload', () => {
   const { forecast, nowUs, rejects } = after(1024, 1024);
   assert.deepEqual([rejects(4097, 4), rejects(1, 4, SECOND_US)], [true, false]);
   assert.equal(forecast.isOverloaded(nowUs + 4 * SECOND_US, SECOND_US), false);
+});
+
+test('rejections for lack of memory begin an overload once they have lasted a second', () => {
+  const rejectsAfter = (...offsetsUs) => {
+    const { forecast, nowUs, rejects } = after(1024, 1024);
+    for (const offsetUs of offsetsUs) forecast.onFull(nowUs + offsetUs, Infinity);
+    return rejects(100, Infinity, offsetsUs.at(-1));
+  };
+  assert.equal(rejectsAfter(0, 1, SECOND_US - 1), false);
+  assert.equal(rejectsAfter(0, 1, SECOND_US), true);
+  assert.equal(rejectsAfter(0, SECOND_US), false, 'a pause of a second ends the series');
+});
+
+test('an overload without deadlines ends ten seconds after its last rejection', () => {
+  const { forecast, nowUs } = after(1024, 1024);
+  forecast.onMissed(nowUs, Infinity);
+  const covers = (laterUs) => forecast.isOverloaded(nowUs + laterUs, Infinity);
+  assert.deepEqual([10 * SECOND_US - 1, 10 * SECOND_US].map(covers), [true, false]);
 });

@@ -6,13 +6,16 @@
 // is optimistic, and is used only when writes have been waiting for half of the caller's timeout.
 //
 // An overload is relative to a timeout: a queue that is too long for one caller may be short enough for another.
+// Memory can run out before a timeout does. Rejections for lack of it show an overload too, if they last.
 
 /** The rate of applied writes is measured over this time. So much calm ends a backlog, and an overload. */
 const PERIOD_US = 1_000_000;
 /** The part of its timeout for which a backlog must have lasted before a write is rejected. */
 const BACKLOG_PART = 1 / 2;
 /** What a connection may have queued during an overload. A longer queue only adds garbage collection. */
-const OVERLOAD_WAIT_US = 50_000;
+const OVERLOAD_WAIT_US = 15_000;
+/** An overload outlasts its last rejection by that caller's timeout, but by no more than this. */
+const OVERLOAD_US_MAX = 10_000_000;
 /** The timeouts of one client differ slightly when they arrive. */
 const TIMEOUT_TOLERANCE = 1.25;
 
@@ -22,6 +25,9 @@ export class WaitForecast {
   private overloadEndUs = 0;
   /** The longest timeout that has been too short in this overload. */
   private missedTimeoutUs = 0;
+  /** The first and the last of a series of rejections for lack of memory. */
+  private fullSinceUs = 0;
+  private fullUs = Number.NEGATIVE_INFINITY;
   private periodSinceUs = 0;
   private appliedCount = 0;
   /** Of the last two periods. Infinity if nothing was applied: a stall can end at any moment. */
@@ -61,9 +67,9 @@ export class WaitForecast {
    */
   rejects(aheadCount: number, isFirst: boolean, nowUs: number, deadlineUs: number): boolean {
     const timeoutUs = deadlineUs - nowUs;
-    if (nowUs - this.backlogSinceUs < timeoutUs * BACKLOG_PART) return false;
+    const hasLasted = nowUs - this.backlogSinceUs >= timeoutUs * BACKLOG_PART;
     const waitUs = aheadCount / Math.max(this.lastPerUs, this.earlierPerUs);
-    if (waitUs > timeoutUs) {
+    if (hasLasted && waitUs > timeoutUs) {
       this.onMissed(nowUs, timeoutUs);
       return true;
     }
@@ -83,8 +89,16 @@ export class WaitForecast {
     this.prolong(nowUs, timeoutUs);
   }
 
+  /** A call was rejected because the queued writes leave no memory for it. */
+  onFull(nowUs: number, timeoutUs: number): void {
+    if (nowUs - this.fullUs >= PERIOD_US) this.fullSinceUs = nowUs;
+    this.fullUs = nowUs;
+    if (nowUs - this.fullSinceUs >= PERIOD_US) this.onMissed(nowUs, timeoutUs);
+  }
+
   private prolong(nowUs: number, timeoutUs: number): void {
-    this.overloadEndUs = Math.max(this.overloadEndUs, nowUs + timeoutUs);
+    const endUs = nowUs + Math.min(timeoutUs, OVERLOAD_US_MAX);
+    this.overloadEndUs = Math.max(this.overloadEndUs, endUs);
     this.queuedUs = nowUs;
   }
 }

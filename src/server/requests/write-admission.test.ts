@@ -212,13 +212,13 @@ for (const [budgetMib, applyBacklog, count] of [
   });
 }
 
-test('a fast member keeps what it applies in 50 ms in flight, until it slows down', () => {
+test('a fast member keeps what it applies in 15 ms in flight, until it slows down', () => {
   const member = new Member();
   member.send('a', 20_000);
   for (let i = 0; i < 8; i++) member.apply();
   member.time.advance(100);
   member.apply();
-  assert.equal(member.log.length, 2048);
+  assert.equal(member.log.length, 615);
   member.time.advance(200);
   member.apply();
   assert.equal(member.log.length, 512);
@@ -400,6 +400,20 @@ test('a lasting overload is rejected on arrival, and only its own connection', (
   member.send('flood', 6000, options);
   member.serve(4, 2000);
   assert.deepEqual(member.outcomes, { 'flood ok': 6000 });
+});
+
+test("memory that runs out is an overload only for a connection's queued writes and their timeout", () => {
+  const member = new Member();
+  const rejects = (timeoutMs) =>
+    member.proposals.rejects(member.sources.a, member.time.monotonicUs() + timeoutMs * 1000);
+  const exceed = (source) => () =>
+    member.proposals.onOverBudget(source, member.time.monotonicUs() + 60_000_000);
+  member.time.advance(100_000);
+  member.send('a', 5000);
+  member.serve(3, 500, exceed({}));
+  assert.equal(rejects(60_000), false);
+  member.serve(2, 500, exceed(member.sources.a));
+  assert.deepEqual([60_000, 80_000].map(rejects), [true, false]);
 });
 
 test('a stop fails the queued writes, also one that a callback submits', () => {

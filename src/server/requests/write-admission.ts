@@ -115,6 +115,13 @@ export class WriteAdmission<Item extends Write> {
     return this.forecast.rejects(aheadCount, ownCount === 0, this.ports.nowUs(), deadlineUs);
   }
 
+  /** HOT: bench/suites/overload. The RPC layer has rejected a call for lack of memory. */
+  onOverBudget(source: object, deadlineUs: number): void {
+    if (this.writes.countOf(source) === 0) return;
+    const nowUs = this.ports.nowUs();
+    this.forecast.onFull(nowUs, deadlineUs - nowUs);
+  }
+
   /** Moves queued writes to the next batch while the window has space. */
   fill(): void {
     while (this.queuedCount > 0 && this.hasRoom()) this.addNext();

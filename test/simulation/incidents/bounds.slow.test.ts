@@ -7,6 +7,7 @@ import { memoryBudgets } from '../../../src/config/memory-budgets.js';
 import { StreamWriter } from '../../../src/peer/stream-writer.js';
 import { Raft } from '../../../src/raft/raft.js';
 import { Http2ServerCall } from '../../../src/rpc/grpc/grpc-call.js';
+import { Proposals } from '../../../src/server/requests/propose.js';
 import { Wal } from '../../../src/storage/wal/wal-log.js';
 import { times } from '../client-scenario.js';
 
@@ -26,6 +27,23 @@ function withCluster(voters, options, script) {
 
 const putAll = ({ kv }, prefix, count, sizeBytes) =>
   times(count, (i) => kv.put({ key: `${prefix}${1000 + i}`, value: new Uint8Array(sizeBytes) }));
+
+test('an overload without deadlines does not keep the request budget full', (t) =>
+  withCluster(1, { heldRequestsBytes: 4 * MIB }, async (cluster) => {
+    const clients = await times(4, async (i) => cluster.newClient(`c${i}`).rpc.kv);
+    cluster.leader().diskDelayUs = (path) => (path.includes('/wal/') ? 400_000 : 0);
+    const { mock } = t.mock.method(Proposals.prototype, 'expire');
+    const request = { key: 'k', value: new Uint8Array(1000) };
+    const pendingCounts = [];
+    for (let step = 0; step < 60; step++) {
+      for (let i = 0; i < 200; i++)
+        clients[i % 4].put(request, { timeoutMs: Infinity }).catch(() => undefined);
+      await cluster.sleep(100);
+      pendingCounts.push(mock.calls[0]?.this.pending ?? 0);
+    }
+    assert.ok(Math.max(...pendingCounts) > 1000, `${pendingCounts}`);
+    assert.ok(Math.max(...pendingCounts.slice(-10)) < 700, `${pendingCounts}`);
+  }));
 
 test('a RangeStream message ends at 2 MiB when large values follow small ones', () =>
   withCluster(1, {}, async (_, rpc) => {
