@@ -88,3 +88,15 @@ test('names may be shortened, and a wrong one is told what it may have been', ()
   );
   assert.equal(nameOf('xyzzy'), 'unknown command "xyzzy" for "etcdctl"');
 });
+
+test('a list is a line of CSV', () => {
+  for (const [text, items] of [
+    ['"a"', ['a']],
+    ['"a","b",c', ['a', 'b', 'c']],
+    ['"a,b"\r', ['a', 'b']],
+    ['"a""b",""', ['a"b', '']],
+    ['a"b,"c', ['a"b', '"c']],
+    ['""', []],
+  ])
+    assert.deepEqual(parse('get', `--endpoints=${text}`).flags.list('endpoints'), items, text);
+});

@@ -20,6 +20,7 @@ const SYNONYMS = new Map([
 const INT64_END = 2n ** 63n;
 const UINT64_END = 2n ** 64n;
 const UINT32_END = 2n ** 32n;
+const QUOTED_FIELD = /(?<=^|,)"((?:[^"]|"")*)"(?=,|$)/g;
 
 /** Values by flag name; an omitted flag has its default. An undeclared name is a bug. */
 export class FlagValues {
@@ -57,8 +58,11 @@ export class FlagValues {
     return parseDurationMs(this.text(name)) ?? 0;
   }
 
+  /** Go reads a list as a line of CSV. No item of ours contains a comma, so a quoted one separates too. */
   list(name: string): string[] {
-    const text = this.text(name);
+    const text = this.text(name)
+      .replace(/\r?\n?$/, '')
+      .replace(QUOTED_FIELD, (_, field: string) => field.replaceAll('""', '"'));
     return text === '' ? [] : text.split(',');
   }
 

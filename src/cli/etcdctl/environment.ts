@@ -55,9 +55,10 @@ export function readEnvironment(call: CommandContext): void {
       if (row.type === 'bool') flags.set(row.name, 'false');
       continue;
     }
-    const warning = strayWarning(variable, value);
-    if (warning !== undefined) log.warn(warning, {});
     flags.set(row.name, value);
+    const text = row.type === 'strings' ? flags.list(row.name).join() : value;
+    const warning = strayWarning(variable, text);
+    if (warning !== undefined) log.warn(warning, {});
   }
   for (const [name, value] of Object.entries(environment).sort(([a], [b]) => (a < b ? -1 : 1))) {
     if (!name.startsWith(PREFIX) || used.has(name)) continue;

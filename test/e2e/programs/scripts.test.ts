@@ -45,6 +45,12 @@ test('etcdctl logs no password from a variable or a flag', async (t) => {
   assert.doesNotMatch(misspelled.stderr + debugged.stderr, /hunter2/);
 });
 
+test('endpoints may keep the quotes of an env file', async (t) => {
+  const quoted = `"${(await startServer(t)).clientUrl}"`;
+  const { stdout, stderr } = await shellOf(t, { ETCDCTL_ENDPOINTS: quoted }).ok('etcdctl put a b');
+  assert.deepEqual([stdout.trim(), stderr], ['OK', '']);
+});
+
 test('an empty password opens no account', async (t) => {
   const server = await startServer(t, { flags: ['--bcrypt-cost=4'] });
   const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
