@@ -9,7 +9,7 @@ import { assert } from '../../base/assert.js';
 import { HTTP_HEAD_BYTES_MAX } from '../../base/limits.js';
 import type { Timers } from '../../host/host.js';
 import { ErrorCode } from '../../wire/http2/frames.js';
-import type { HeaderList } from '../../wire/headers.js';
+import type { HeaderList, OutgoingHeaders } from '../../wire/headers.js';
 import { NO_TARGET, parseTarget } from '../../wire/http-target.js';
 import type { Http2Stream, StreamEvents } from '../../wire/http2/streams.js';
 import {
@@ -25,6 +25,7 @@ import type { Peer } from '../server-call.js';
 
 /** Fields that belong to a connection of HTTP/1; in a request of HTTP/2 they make it malformed. */
 const CONNECTION_FIELDS = ['connection', 'transfer-encoding', 'keep-alive', 'upgrade'];
+const CONTINUE: OutgoingHeaders = { fields: [':status', '100'], isShared: false };
 
 /** What a request needs to be one at all (RFC 9113 §8.3.1), no larger than over HTTP/1. */
 export function isHttpRequest(headers: HeaderList): boolean {
@@ -113,6 +114,10 @@ export class Http2Exchange implements HttpExchange, StreamEvents {
   }
 
   receive(events: BodyEvents): void {
+    const isFirst = this.receiver === undefined && this.answer === 'none';
+    // A final response that is ready before this one is written replaces it.
+    if (isFirst && !this.bodyEnded && this.header('expect')?.toLowerCase() === '100-continue')
+      this.stream.sendHeaders(CONTINUE);
     this.receiver = events;
     this.timers.endOfTurn(() => this.deliver());
   }

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { request } from 'node:https';
+import { once } from 'node:events';
 import http2 from 'node:http2';
 import net from 'node:net';
 import { join } from 'node:path';
@@ -118,6 +119,18 @@ function webOverHttp2(url: string): Promise<string> {
     stream.on('end', () => session.close(() => resolve(text.trim())));
   });
 }
+
+test('a POST over HTTP/2 that expects 100-continue gets it', async (t) => {
+  const { url } = await startSecurely(t, () => []);
+  const session = http2.connect(url, CREDENTIALS);
+  t.after(() => session.destroy());
+  const headers = { ':method': 'POST', ':path': '/v3/kv/put', expect: '100-Continue' };
+  const stream = session.request(headers);
+  await once(stream, 'continue', { signal: AbortSignal.timeout(20_000) });
+  stream.end('{"key":"YQ=="}');
+  const [response] = await once(stream, 'response');
+  assert.equal(response[':status'], 200);
+});
 
 test('certificates are replaced without a restart', async (t) => {
   const server = await startSecurely(t);
