@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort, type MemberProcess } from '../../harness/member-process.js';
+import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { newMember, run } from '../../harness/installed-package.js';
 import { ROOT } from '../../harness/oracles.js';
@@ -143,6 +144,30 @@ test('SIGHUP ends a server on a terminal, except under nohup', async (t) => {
   assert.equal((await fetch(`${member.clientUrl}/livez`)).status, 200);
   detached.signal('SIGTERM');
   assert.deepEqual(await detached.closed, [143, null]);
+});
+
+test('under nohup, the commands of lock and watch survive a hangup', async (t) => {
+  const member = await newMember(t, ETCD);
+  await member.start();
+  const etcdctl = `'${join(ROOT, 'bin', 'etcdctl')}' --endpoints=${member.clientUrl}`;
+  const cwd = temporaryFolder(t, 'hangup');
+  writeFileSync(join(cwd, 'job'), '#!/bin/sh\nkill -HUP 0\necho survived\n', { mode: 0o755 });
+  writeFileSync(join(cwd, 'service'), 'trap "echo trapped" HUP\nkill -HUP $$\n');
+  run('sh', ['-c', `${etcdctl} put key value`], cwd);
+  const start = (command, terminal) => launch(t, command, { terminal, cwd });
+  for (const words of ['lock job', 'watch --rev=1 key']) {
+    const log = join(cwd, `${words}.log`);
+    writeFileSync(log, '');
+    const { signal, until } = start(`env -u _ nohup ${etcdctl} ${words} -- ./job > '${log}'`, true);
+    await until(/pid/);
+    await eventually(() => assert.match(readFileSync(log, 'utf8'), /survived/));
+    if (words.startsWith('watch')) signal('SIGTERM');
+  }
+  await start(`setsid -w bash -c "nohup ${etcdctl} lock job -- ./job"`).until(/survived/);
+  await start(`setsid -w bash -c "nohup ${etcdctl} lock job -- absent"`).until(
+    /not found in \$PATH/,
+  );
+  await start(`setsid -w ${etcdctl} lock job -- sh service`).until(/trapped/);
 });
 
 test('on a terminal, npm start prints a summary and errors', async (t) => {

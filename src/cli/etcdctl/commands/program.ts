@@ -3,6 +3,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { inheritingNohup } from './nohup.js';
 import { terminateTree } from './process-tree.js';
 
 export interface ProgramEnd {
@@ -42,10 +43,11 @@ export async function runProgram(
   environment: Readonly<Record<string, string | undefined>>,
   stop?: AbortSignal,
 ): Promise<ProgramEnd> {
-  const [name = '', ...args] = words;
+  const [name = ''] = words;
   let child: ChildProcess;
   try {
-    child = spawn(name, args, { env: environment, stdio: ['ignore', 'inherit', 'inherit'] });
+    const [file = '', ...args] = inheritingNohup(words);
+    child = spawn(file, args, { env: environment, stdio: ['ignore', 'inherit', 'inherit'] });
   } catch (error) {
     // Node reports only a few start failures as events, and throws the others.
     return { exitCode: 1, complaint: startComplaint(name, error as NodeJS.ErrnoException) };
