@@ -50,13 +50,25 @@ jobs:
         run: echo "SEED=$(shuf -i 2-999000000 -n 1)" >> "$GITHUB_ENV"
       - run: .ci/run ${{ matrix.tier }}
 
-  platforms:
-    name: npm test on ${{ matrix.runner }}
-    strategy:
-      fail-fast: false
-      matrix:
-        runner: [macos-15, ubuntu-24.04-arm]
-    runs-on: ${{ matrix.runner }}
+  arm64:
+    name: npm test on arm64
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm test
+
+  macos:
+    name: npm test on macOS
+    # macOS is not supported in production, so it cannot block a release.
+    if: github.ref_type != 'tag'
+    runs-on: macos-15
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5

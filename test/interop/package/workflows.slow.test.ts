@@ -21,14 +21,15 @@ test('actionlint accepts the workflows', { skip }, () => {
   assert.equal(run(actionlint, readdirSync(folder), folder), '');
 });
 
-test('a release waits for every tier, the other platforms and the audit', () => {
-  const { test: tiers, platforms, audit } = parse(read('.github/workflows/ci.yml')).jobs;
+test('a release waits for every tier, arm64 and the audit, but not for macOS', () => {
+  const { test: tiers, arm64, macos, audit } = parse(read('.github/workflows/ci.yml')).jobs;
   assert.deepEqual(tiers.strategy.matrix, { tier: ['', 'ecosystem', 'deep'] });
   assert.match(tiers.steps.at(-1).run, /^\.ci\/run .*matrix\.tier/);
-  assert.match(platforms.strategy.matrix.runner.join(), /macos.*-arm/);
-  assert.equal(platforms.steps.at(-1).run, 'npm test');
+  assert.match(`${macos['runs-on']} ${arm64['runs-on']}`, /^macos.* ubuntu.*-arm$/);
+  for (const job of [arm64, macos]) assert.equal(job.steps.at(-1).run, 'npm test');
+  assert.equal(macos.if, "github.ref_type != 'tag'");
   assert.equal(audit.steps.at(-1).run, 'npm audit');
-  for (const job of [tiers, platforms, audit]) assert.equal(job.if, undefined);
+  for (const job of [tiers, arm64, audit]) assert.equal(job.if, undefined);
   const release = parse(read('.github/workflows/release.yml')).jobs;
   assert.equal(release.test.uses, './.github/workflows/ci.yml');
   assert.ok(release.draft.needs.includes('test'));
