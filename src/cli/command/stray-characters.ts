@@ -1,15 +1,21 @@
 // Detects characters that reach a flag or variable by accident: from a file with CRLF line ends, from
 // `docker run --env-file`, which keeps quotes, or from systemd's EnvironmentFile, which keeps a comment
-// after a value. They are legal in paths and names, so the value is used as given.
+// after a value. Neither interprets shell syntax. These are legal in paths and names, so the value is used as given.
 
 /** After a closing quote, systemd drops the space before a comment. `etcd#2` is a name. */
 const COMMENT = /(\s(#|\/\/)|\/\/\s|#(?!\d)|;).*/s;
+
+/** A variable, or a command substitution. The groups have a variable's name. */
+export const SHELL_EXPANSION = /\$\{(\w+)[^}]*\}|\$([A-Za-z_]\w*)|\$\([^)]*\)|`[^`]*`/g;
+/** Narrower, because a password can contain a dollar sign. */
+const LIKELY_SHELL_SYNTAX = /\$\{\w[^}]*\}|\$\(\w[^)]*\)|`\w[^`]*`|(^|[/=-])\$[A-Z_]{2}|^~\//;
 
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/\r/, 'contains a carriage return; save the file that sets it with LF line ends'],
   [/^["'“‘].*["'”’]$/s, 'includes literal quotes; remove them'],
   [/\s[#;]|#\s/, 'includes a comment; move it to a line of its own'],
   [/^\s|\s$/, 'starts or ends with whitespace; remove it'],
+  [LIKELY_SHELL_SYNTAX, 'includes shell syntax that nothing has expanded; write out the value'],
   [/\ufffd/, 'is not valid UTF-8; save the file that sets it as UTF-8'],
 ];
 

@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path';
 import type { OptionReader } from '../../config/option-reader.js';
 import { quote } from '../command/go-text.js';
 import { withoutStrayCharacters } from '../command/stray-characters.js';
+import { expansionsOf } from './shell-expansions.js';
 
 const STANDARD_ROOT = '/var/lib/etcd';
 /** The default of the image, unit and chart of etcd-ts 0.2.0. */
@@ -37,9 +38,14 @@ export function chooseDataDirectory(
     withoutStrayCharacters(given) || `${withoutStrayCharacters(read.text('name'))}.etcd`;
   let step = `set ${setting} to this member's data directory`;
   let choice: DataDirectoryChoice;
-  if (!mayHoldData(given || name) && memberState(meant) === 'present') {
-    step = `remove the comment or stray characters from ${given ? setting : "the member's name"}`;
-    choice = emptyBeside(given || name, [meant]);
+  const candidates = mayHoldData(given || name) ? [] : [meant, ...expansionsOf(meant, environment)];
+  const found = [...new Set(candidates)].filter((one) => memberState(one) === 'present');
+  if (found.length > 0) {
+    const source = given ? setting : "the member's name";
+    step = found.includes(meant)
+      ? `remove the comment or stray characters from ${source}`
+      : `write out the value of ${source}, because nothing expands its shell syntax`;
+    choice = emptyBeside(given || name, found);
   } else if (root && environment.ETCDTS_REQUIRE_DATA_DIR === 'true') {
     if (!given && !configPath) step = COPY_SETTINGS;
     choice = requireGiven(given, resolve(root));

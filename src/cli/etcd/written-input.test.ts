@@ -77,3 +77,29 @@ test('stray characters do not start an empty store beside the data', async (t) =
   mkdirSync(join(`${path}\r`, 'member'), { recursive: true });
   assert.equal((await tell([`--data-dir=${path}\r`])).settings?.member.dataDir, `${path}\r`);
 });
+
+test('unexpanded shell syntax does not start an empty store beside the data', async (t) => {
+  const root = temporaryFolder(t, 'shell');
+  const path = join(root, 'etcd-a.etcd');
+  mkdirSync(join(path, 'member'), { recursive: true });
+  const start = (value, variables) =>
+    tell([], { HOME: root, HOST: 'a', ...variables, ETCD_DATA_DIR: value });
+  const inFolder = (syntax) => `${root}/etcd-${syntax}.etcd`;
+  const unexpanded = [`\${HOST}`, '$HOST', '$UNSET', '$(cat /etc/hostname)', '`hostname -s`'];
+  for (const value of [...unexpanded.map(inFolder), '~/etcd-a.etcd', '"$HOME/$(name)"']) {
+    const { exitCode, words, lines } = await start(value);
+    assert.equal(exitCode, 1, value);
+    assert.match(words, /there is data in ".*etcd-a.etcd"; write out the value of --data-dir/);
+    assert.match(lines.join(), /includes (shell syntax|literal quotes)/, value);
+  }
+  assert.equal((await start(inFolder('$HOST'), { HOST: '$(hostname)' })).exitCode, 1);
+  assert.match((await tell([`--name=${root}/$(hostname)`])).words, /of the member's name, because/);
+  const starts = async (value, variables) =>
+    assert.equal((await start(value, variables)).settings?.member.dataDir, value);
+  await starts(path);
+  await starts(inFolder('$HOST'), { HOST: 'b' });
+  for (const other of ['new-$(name)', '$(name).new', 'absent/$(name)'])
+    await starts(`${root}/${other}`);
+  mkdirSync(join(inFolder('$HOST'), 'member'), { recursive: true });
+  await starts(inFolder('$HOST'));
+});
