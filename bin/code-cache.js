@@ -14,7 +14,7 @@ const { Script } = require('node:vm');
 const { crc32 } = require('node:zlib');
 
 /** Older files are deleted. They belong to other versions of Node or other installations. */
-const FILES_MAX = 32;
+const FILES_MAX = 16;
 /** Commands that scripts and probes run often. Each has a cache of its own functions. */
 const OWN_CACHE = ['put', 'get', 'del', 'txn', 'lease', 'member', 'endpoint'];
 const CHECKSUM_BYTES = 4;
@@ -22,11 +22,18 @@ const standalone = typeof IS_STANDALONE === 'undefined' ? undefined : require('.
 const createRequire = (path) => standalone?.requireAsset ?? module.constructor.createRequire(path);
 const uid = process.geteuid?.();
 
-function cacheFolder() {
-  const { NODE_COMPILE_CACHE, LOCALAPPDATA, TMPDIR } = process.env;
-  // Not below HOME, which for the user `etcd` is often the data directory.
-  const standard = uid === undefined ? LOCALAPPDATA : TMPDIR || '/tmp';
-  return join(NODE_COMPILE_CACHE || standard, `etcd-ts-cache-${uid ?? 'user'}`);
+/** Not TMPDIR or HOME: either can be on a hung disk, or be a data directory that must stay empty. */
+function standardParent(name) {
+  const { CACHE_DIRECTORY, LOCALAPPDATA } = process.env;
+  if (uid === undefined) return LOCALAPPDATA;
+  // systemd sets it, to a list.
+  if (name === 'etcd' && CACHE_DIRECTORY) return CACHE_DIRECTORY.split(':')[0];
+  return fs.existsSync('/dev/shm') ? '/dev/shm' : '/tmp';
+}
+
+function cacheFolder(name) {
+  const parent = process.env.NODE_COMPILE_CACHE || standardParent(name);
+  return join(parent, `etcd-ts-cache-${uid ?? 'user'}`);
 }
 
 /** V8 accepts bytecode only from the same version with the same flags. */
@@ -133,7 +140,7 @@ function removeOldest(folder) {
 
 function cachedScript(name, bundle) {
   try {
-    const folder = cacheFolder();
+    const folder = cacheFolder(name);
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
     if (!isPrivate(fs.lstatSync(folder))) return undefined;
     const command = name === 'etcdctl' && process.argv.find((arg) => OWN_CACHE.includes(arg));

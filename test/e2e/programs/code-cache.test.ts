@@ -41,7 +41,7 @@ test('the code cache', async (t) => {
   const files = () => fs.readdirSync(folder).map((name) => join(folder, name));
   const start = async (env = {}) => {
     const args = ['--require=./probe.cjs', 'bin/etcdctl', 'version'];
-    const options = { cwd: root, env: { TMPDIR: root, ...env } };
+    const options = { cwd: root, env: { NODE_COMPILE_CACHE: root, ...env } };
     const { stdout, stderr } = await promisify(execFile)(process.execPath, args, options);
     assert.equal(stderr, '');
     assert.match(stdout, /etcdctl version: 3/);
@@ -63,7 +63,7 @@ test('the code cache', async (t) => {
         ['--require=./probe.cjs', 'bin/etcdctl', 'put', ...args],
         {
           cwd: root,
-          env: { TMPDIR: root },
+          env: { NODE_COMPILE_CACHE: root },
         },
       );
     await assert.rejects(put(), /needs 1 argument/);
@@ -101,7 +101,7 @@ test('the code cache', async (t) => {
     fs.chownSync(folder, 0, 0);
   });
   await t.test('a program starts where no cache can or may be written', async () => {
-    assert.match(await start({ TMPDIR: join(root, 'probe.cjs') }), UNCACHED);
+    assert.match(await start({ NODE_COMPILE_CACHE: join(root, 'probe.cjs') }), UNCACHED);
     assert.match(await start({ NODE_DISABLE_COMPILE_CACHE: '1' }), UNCACHED);
   });
   await t.test('other V8 flags have their own file, and the oldest files are deleted', async () => {
@@ -110,7 +110,7 @@ test('the code cache', async (t) => {
       fs.utimesSync(join(folder, `old-${at}`), at, at);
     }
     assert.match(await start({ NODE_OPTIONS: '--max-old-space-size=512' }), WRITTEN);
-    assert.equal(files().length, 32);
+    assert.equal(files().length, 16);
     assert.match(await start(), HIT);
   });
   await t.test('changed source code of the same length runs', async () => {
@@ -119,6 +119,23 @@ test('the code cache', async (t) => {
     fs.writeFileSync(bundle, source.replaceAll('API version', 'API VERSION'));
     assert.match(await start(), /API VERSION/);
   });
+});
+
+test('the default cache is in memory or where systemd says, and never in TMPDIR or HOME', async (t) => {
+  const [unit, other] = [temporaryFolder(t, 'unit'), temporaryFolder(t, 'other')];
+  const name = `etcd-ts-cache-${process.geteuid()}`;
+  const probe = join(temporaryFolder(t, 'probe'), 'probe.cjs');
+  fs.writeFileSync(probe, PROBE);
+  const start = (program, argument) =>
+    promisify(execFile)(process.execPath, ['-r', probe, join(ROOT, 'bin', program), argument], {
+      env: { TMPDIR: other, HOME: other, CACHE_DIRECTORY: `${unit}:${other}` },
+    });
+  assert.match((await start('etcdctl', 'version')).stdout, /^rejected/);
+  assert.deepEqual(fs.readdirSync(unit), []);
+  assert.ok(fs.existsSync(join(process.platform === 'linux' ? '/dev/shm' : '/tmp', name)));
+  assert.match((await start('etcd', '--version')).stdout, WRITTEN);
+  assert.match((await start('etcd', '--version')).stdout, HIT);
+  assert.deepEqual([fs.readdirSync(unit), fs.readdirSync(other)], [[name], []]);
 });
 
 test('a put over a plain connection does not load the TLS, crypto or perf_hooks module', async (t) => {
@@ -148,7 +165,7 @@ test('SIGINT while etcdctl loads cancels a lock, and ends another command', asyn
     promisify(execFile)(
       process.execPath,
       ['--require=./probe.cjs', join(ROOT, 'bin/etcdctl'), `--endpoints=${clientUrl}`, ...args],
-      { cwd: root, env: { TMPDIR: root }, timeout: 60_000 },
+      { cwd: root, env: { NODE_COMPILE_CACHE: root }, timeout: 60_000 },
     );
   await assert.rejects(run('lock', 'a'), { code: 1, stderr: 'Error: context canceled\n' });
   await assert.rejects(run('watch', 'lock'), { signal: 'SIGINT' });

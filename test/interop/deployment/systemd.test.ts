@@ -51,6 +51,13 @@ test('systemd', { skip: skipWithoutSystemd() }, async (t) => {
     assert.equal(sh('pgrep -x etcd'), sh('systemctl show --value -p MainPID etcd'));
   });
 
+  await t.test('a restart uses the code cache of the first start', () => {
+    const files = () => sh('stat -c "%n %i" /var/cache/etcd-ts/*/etcd-v*');
+    const before = files();
+    sh('systemctl restart etcd');
+    assert.equal(files(), before);
+  });
+
   const install = 'install -d -m 700 -o etcd -g etcd';
 
   for (const [name, unit] of Object.entries({ "etcd's": ETCD_UNIT, "Debian's": DEBIAN_UNIT })) {

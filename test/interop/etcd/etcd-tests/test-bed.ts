@@ -158,12 +158,10 @@ export class TestBed {
     const temporary = join(folder, '..', '..', 'tmp');
     // Node.js parses these certificates at every start, and the tests give each etcdctl little time.
     const { NODE_EXTRA_CA_CERTS: _, ...inherited } = process.env;
-    // Otherwise each test's own TMPDIR would make every program write its code cache again.
-    const cache = { NODE_COMPILE_CACHE: this.folder };
     return new Promise((resolve, reject) => {
       const child = spawn(first, args, {
         cwd: folder,
-        env: { ...inherited, ...cache, ...test.env, TMPDIR: temporary, RESULTS_DIR: temporary },
+        env: { ...inherited, ...test.env, TMPDIR: temporary, RESULTS_DIR: temporary },
         stdio: ['ignore', output, output],
         timeout: TEST_TIMEOUT_MS,
         killSignal: 'SIGKILL',
