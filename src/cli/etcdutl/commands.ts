@@ -5,7 +5,7 @@ import { flag } from '../command/flag-row.js';
 import { BACKUP_LIST, BACKUP_RELEASE, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
 import type { Call } from './call.js';
 import { CERTS } from './certs/rows.js';
-import { ACCEPT_DAMAGE, RECOVER, SALVAGE } from './damage-rows.js';
+import { ACCEPT_DAMAGE, RECOVER, SALVAGE } from './recovery/damage-rows.js';
 import { KEY_COMMANDS } from './keys/rows.js';
 import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
@@ -57,7 +57,7 @@ const CHECK: CommandRow<Call> = {
     flag('enable-v2', 'bool', 'Check for a start with --enable-v2', { standard: 'true' }),
     flag('discard-v2-keys', 'bool', 'Check for a start with --discard-v2-keys'),
   ],
-  load: async () => (await import('./check.js')).check,
+  load: async () => (await import('./recovery/check.js')).check,
 };
 
 const HASHKV: CommandRow<Call> = {

@@ -7,7 +7,7 @@ import type { Call } from './call.js';
 import { fileWords } from './database-file.js';
 import { restore } from './snapshot-restore.js';
 import { status } from './snapshot-status.js';
-import { type JoinedCluster, joinDirectory } from './member-join.js';
+import { type JoinedCluster, joinDirectory } from './recovery/member-join.js';
 
 export function runSnapshotCommand(call: Call): Promise<Failure | undefined> {
   return orFailure(async () => {

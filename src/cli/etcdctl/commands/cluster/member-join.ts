@@ -1,4 +1,4 @@
-// `member join`: the requests to the cluster. etcdutl/member-join.ts works on the directory.
+// `member join`: the requests to the cluster. etcdutl/recovery/member-join.ts works on the directory.
 
 import { existsSync } from 'node:fs';
 import { CERTS_DIR_FILES } from '../../../../base/certs-dir.js';

@@ -1,21 +1,26 @@
 // Opens and locks the sources that the command line of `recover` names.
 
 import { resolve } from 'node:path';
-import type { Disk, DiskFile, Host } from '../../host/host.js';
-import { BackupError } from '../../host/object-store.js';
-import { type Archive, readHistories } from '../../restore/archive-reader.js';
-import { readArchive } from '../../restore/recover/archive-source.js';
-import type { AnySource } from '../../restore/recover/recovered-database.js';
-import { readDirectory, readSnapshot } from '../../restore/recover/stored-source.js';
-import type { OnProgress } from '../../restore/salvage/damage.js';
-import { type DataDirPaths, dataDirPaths, holdsWal, memberPaths } from '../../storage/datadir.js';
-import { Failure } from '../command/failure.js';
-import { goalOf, openArchive, warnOfReplaced } from './backup-source.js';
-import type { Call } from './call.js';
-import { fileWords, newHost, openForReading } from './database-file.js';
-import { openUnpacked } from './packed/packed-snapshot.js';
-import type { StepProgress } from './step-progress.js';
-import { namesBelow } from '../../host/node/node-paths.js';
+import type { Disk, DiskFile, Host } from '../../../host/host.js';
+import { BackupError } from '../../../host/object-store.js';
+import { type Archive, readHistories } from '../../../restore/archive-reader.js';
+import { readArchive } from '../../../restore/recover/archive-source.js';
+import type { AnySource } from '../../../restore/recover/recovered-database.js';
+import { readDirectory, readSnapshot } from '../../../restore/recover/stored-source.js';
+import type { OnProgress } from '../../../restore/salvage/damage.js';
+import {
+  type DataDirPaths,
+  dataDirPaths,
+  holdsWal,
+  memberPaths,
+} from '../../../storage/datadir.js';
+import { Failure } from '../../command/failure.js';
+import { goalOf, openArchive, warnOfReplaced } from '../backup-source.js';
+import type { Call } from '../call.js';
+import { fileWords, newHost, openForReading } from '../database-file.js';
+import { openUnpacked } from '../packed/packed-snapshot.js';
+import type { StepProgress } from '../step-progress.js';
+import { namesBelow } from '../../../host/node/node-paths.js';
 import type { InPlaceTarget } from './in-place-target.js';
 
 export function isArchiveUrl(name: string): boolean {

@@ -1,17 +1,17 @@
 // Where `recover` writes the new member, and which identity it gives it.
 
-import type { Founding } from '../../cluster/founding.js';
-import type { MemberRecord } from '../../cluster/member-record.js';
-import { canonicalUrls, urlsComplaint } from '../../cluster/peer-urls.js';
-import type { Disk, Host } from '../../host/host.js';
-import { namesBelow } from '../../host/node/node-paths.js';
-import { isUnused } from '../../storage/volume-entries.js';
-import { badArguments, ExitCode, Failure } from '../command/failure.js';
-import type { Call } from './call.js';
-import { newHost } from './database-file.js';
+import type { Founding } from '../../../cluster/founding.js';
+import type { MemberRecord } from '../../../cluster/member-record.js';
+import { canonicalUrls, urlsComplaint } from '../../../cluster/peer-urls.js';
+import type { Disk, Host } from '../../../host/host.js';
+import { namesBelow } from '../../../host/node/node-paths.js';
+import { isUnused } from '../../../storage/volume-entries.js';
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import type { Call } from '../call.js';
+import { newHost } from '../database-file.js';
 import { InPlaceTarget } from './in-place-target.js';
 import { isArchiveUrl, isSamePath, pathsOfSource } from './recover-sources.js';
-import { foundingFor, placesOf } from './snapshot-restore.js';
+import { foundingFor, placesOf } from '../snapshot-restore.js';
 
 export type Places = ReturnType<typeof placesOf>;
 

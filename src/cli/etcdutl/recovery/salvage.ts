@@ -1,17 +1,17 @@
 // `salvage`: writes a snapshot from a damaged data directory, and prints what it lacks.
 
 import { dirname } from 'node:path';
-import type { Disk, DiskFile } from '../../host/host.js';
-import { BackupError } from '../../host/object-store.js';
-import { namesBelow } from '../../host/node/node-paths.js';
-import { KEY_RISKS } from '../../restore/salvage/affected-keys.js';
-import { keyText } from '../../restore/salvage/damage.js';
-import { type SalvageReport, salvage as writeSnapshot } from '../../restore/salvage/salvage.js';
-import type { Span } from '../../restore/salvage/surviving-log.js';
-import { badArguments, ExitCode, Failure } from '../command/failure.js';
-import type { Call } from './call.js';
+import type { Disk, DiskFile } from '../../../host/host.js';
+import { BackupError } from '../../../host/object-store.js';
+import { namesBelow } from '../../../host/node/node-paths.js';
+import { KEY_RISKS } from '../../../restore/salvage/affected-keys.js';
+import { keyText } from '../../../restore/salvage/damage.js';
+import { type SalvageReport, salvage as writeSnapshot } from '../../../restore/salvage/salvage.js';
+import type { Span } from '../../../restore/salvage/surviving-log.js';
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import type { Call } from '../call.js';
 import { damageLines, isJsonWanted, pathsOf, withSurvey } from './damaged-directory.js';
-import { assertExists, diskWords, newHost } from './database-file.js';
+import { assertExists, diskWords, newHost } from '../database-file.js';
 
 export const RESULTS = {
   complete: { exitCode: 0, text: 'nothing was lost' },

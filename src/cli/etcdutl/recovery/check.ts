@@ -1,21 +1,21 @@
 // `check`: runs the guards of a start on a data directory, and lists all its damage. It opens every file
 // read-only.
 
-import { hex } from '../../base/units.js';
-import { minorText, SERVER_VERSION } from '../../base/version.js';
-import { Membership } from '../../cluster/membership.js';
-import { isDecided } from '../../cluster/version-rules.js';
-import { DiskError } from '../../host/host.js';
-import { findDamage } from '../../restore/salvage/reconciliation.js';
-import { NO_CHECKSUMS } from '../../restore/salvage/salvage-plan.js';
-import type { Restartable } from '../../server/examination/directory-checks.js';
-import { decide } from '../../server/examination/findings.js';
-import type { Opened } from '../../server/state/open-database.js';
-import { membershipDrift } from '../../server/v2-store/membership-repair.js';
-import type { WalReplay } from '../../storage/wal/wal-replay.js';
-import { ConfChangeType, decodeConfChange, EntryType } from '../../wire/gen/raftpb.js';
-import { ExitCode, Failure } from '../command/failure.js';
-import type { Call } from './call.js';
+import { hex } from '../../../base/units.js';
+import { minorText, SERVER_VERSION } from '../../../base/version.js';
+import { Membership } from '../../../cluster/membership.js';
+import { isDecided } from '../../../cluster/version-rules.js';
+import { DiskError } from '../../../host/host.js';
+import { findDamage } from '../../../restore/salvage/reconciliation.js';
+import { NO_CHECKSUMS } from '../../../restore/salvage/salvage-plan.js';
+import type { Restartable } from '../../../server/examination/directory-checks.js';
+import { decide } from '../../../server/examination/findings.js';
+import type { Opened } from '../../../server/state/open-database.js';
+import { membershipDrift } from '../../../server/v2-store/membership-repair.js';
+import type { WalReplay } from '../../../storage/wal/wal-replay.js';
+import { ConfChangeType, decodeConfChange, EntryType } from '../../../wire/gen/raftpb.js';
+import { ExitCode, Failure } from '../../command/failure.js';
+import type { Call } from '../call.js';
 import {
   damageLines,
   examineOffline,

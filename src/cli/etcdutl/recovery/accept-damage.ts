@@ -3,23 +3,23 @@
 // Every guard of a start runs before the first write. The verdict is removed last, so the member stays
 // stopped if the command is interrupted.
 
-import { configurationOf } from '../../cluster/membership.js';
-import { DiskError } from '../../host/host.js';
-import type { DirectorySurvey } from '../../restore/salvage/directory-survey.js';
-import { findDamage } from '../../restore/salvage/reconciliation.js';
-import type { Examination } from '../../server/examination/examine.js';
-import { decide } from '../../server/examination/findings.js';
+import { configurationOf } from '../../../cluster/membership.js';
+import { DiskError } from '../../../host/host.js';
+import type { DirectorySurvey } from '../../../restore/salvage/directory-survey.js';
+import { findDamage } from '../../../restore/salvage/reconciliation.js';
+import type { Examination } from '../../../server/examination/examine.js';
+import { decide } from '../../../server/examination/findings.js';
 import {
   type StoppedMember,
   saveOfflineSnapshot,
-} from '../../server/snapshots/offline-snapshot.js';
-import type { Opened } from '../../server/state/open-database.js';
-import { readDamageVerdict, removeVerdict } from '../../storage/verdict-file.js';
-import { EntryType } from '../../wire/gen/raftpb.js';
-import { ExitCode, Failure } from '../command/failure.js';
-import type { Call } from './call.js';
+} from '../../../server/snapshots/offline-snapshot.js';
+import type { Opened } from '../../../server/state/open-database.js';
+import { readDamageVerdict, removeVerdict } from '../../../storage/verdict-file.js';
+import { EntryType } from '../../../wire/gen/raftpb.js';
+import { ExitCode, Failure } from '../../command/failure.js';
+import type { Call } from '../call.js';
 import { damageLines, examineOffline, pathsOf, withSurvey } from './damaged-directory.js';
-import { assertExists, diskWords, newHost } from './database-file.js';
+import { assertExists, diskWords, newHost } from '../database-file.js';
 
 export async function acceptDamage(call: Call): Promise<void> {
   assertExists(newHost(), pathsOf(call).memberDir);

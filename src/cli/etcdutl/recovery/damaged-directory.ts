@@ -1,15 +1,22 @@
 // Locks and examines the data directory for `check`, `salvage` and `accept-damage`.
 
-import { silentLogger } from '../../base/log.js';
-import type { DiskFile, Host } from '../../host/host.js';
-import { type Damage, LISTED_MAX } from '../../restore/salvage/damage.js';
-import { type DirectorySurvey, surveyDirectory } from '../../restore/salvage/directory-survey.js';
-import { type Examination, type ExaminePorts, examine } from '../../server/examination/examine.js';
-import { type DataDirPaths, dataDirPaths } from '../../storage/datadir.js';
-import { ExitCode, Failure } from '../command/failure.js';
-import type { Call } from './call.js';
-import { newMemberHost, openForReading } from './database-file.js';
-import { StepProgress } from './step-progress.js';
+import { silentLogger } from '../../../base/log.js';
+import type { DiskFile, Host } from '../../../host/host.js';
+import { type Damage, LISTED_MAX } from '../../../restore/salvage/damage.js';
+import {
+  type DirectorySurvey,
+  surveyDirectory,
+} from '../../../restore/salvage/directory-survey.js';
+import {
+  type Examination,
+  type ExaminePorts,
+  examine,
+} from '../../../server/examination/examine.js';
+import { type DataDirPaths, dataDirPaths } from '../../../storage/datadir.js';
+import { ExitCode, Failure } from '../../command/failure.js';
+import type { Call } from '../call.js';
+import { newMemberHost, openForReading } from '../database-file.js';
+import { StepProgress } from '../step-progress.js';
 
 export function pathsOf({ flags }: Call): DataDirPaths {
   return dataDirPaths({ dataDir: flags.text('data-dir'), walDir: flags.text('wal-dir') });

@@ -1,22 +1,25 @@
 // The data directory in which `etcdutl recover --in-place` or `etcdctl member join` works.
 
 import { basename } from 'node:path';
-import { WAL_SEGMENT_BYTES } from '../../base/limits.js';
-import { type MemberRecord, parseMembers } from '../../cluster/member-record.js';
-import { walDirComplaint } from '../../config/wal-directory.js';
-import type { DiskFile, Host } from '../../host/host.js';
-import { DirectorySwap } from '../../restore/in-place/directory-swap.js';
-import { storedMemberOf } from '../../restore/in-place/stored-member.js';
-import type { OnProgress } from '../../restore/salvage/damage.js';
-import { type DirectorySurvey, surveyDirectory } from '../../restore/salvage/directory-survey.js';
-import type { SwapRecord } from '../../server/examination/swap-record.js';
-import { spaceProblem } from '../../server/repair/quarantine.js';
-import { type DataDirPaths, dataDirPaths, holdsWal } from '../../storage/datadir.js';
-import { listContents, QUARANTINE } from '../../storage/volume-entries.js';
-import { ExitCode, Failure } from '../command/failure.js';
-import type { Call } from './call.js';
-import { newMemberHost, openForReading } from './database-file.js';
-import { withoutTrailingSeparators } from '../../host/node/node-paths.js';
+import { WAL_SEGMENT_BYTES } from '../../../base/limits.js';
+import { type MemberRecord, parseMembers } from '../../../cluster/member-record.js';
+import { walDirComplaint } from '../../../config/wal-directory.js';
+import type { DiskFile, Host } from '../../../host/host.js';
+import { DirectorySwap } from '../../../restore/in-place/directory-swap.js';
+import { storedMemberOf } from '../../../restore/in-place/stored-member.js';
+import type { OnProgress } from '../../../restore/salvage/damage.js';
+import {
+  type DirectorySurvey,
+  surveyDirectory,
+} from '../../../restore/salvage/directory-survey.js';
+import type { SwapRecord } from '../../../server/examination/swap-record.js';
+import { spaceProblem } from '../../../server/repair/quarantine.js';
+import { type DataDirPaths, dataDirPaths, holdsWal } from '../../../storage/datadir.js';
+import { listContents, QUARANTINE } from '../../../storage/volume-entries.js';
+import { ExitCode, Failure } from '../../command/failure.js';
+import type { Call } from '../call.js';
+import { newMemberHost, openForReading } from '../database-file.js';
+import { withoutTrailingSeparators } from '../../../host/node/node-paths.js';
 
 /** Segments, and what etcd leaves beside them. */
 const WAL_ENTRY = /\.(wal|tmp|broken|touch)$/;

@@ -1,9 +1,9 @@
 // The commands for a lost cluster or a damaged data directory.
 
-import type { CommandRow } from '../command/command-row.js';
-import { flag } from '../command/flag-row.js';
-import { POINT_FLAGS } from './backup-rows.js';
-import type { Call } from './call.js';
+import type { CommandRow } from '../../command/command-row.js';
+import { flag } from '../../command/flag-row.js';
+import { POINT_FLAGS } from '../backup-rows.js';
+import type { Call } from '../call.js';
 
 const DIRECTORY_FLAGS = [
   flag('data-dir', 'string', 'Data directory of a stopped member', { isRequired: true }),

@@ -1,13 +1,13 @@
 // The output of `recover`.
 
-import { shellWord } from '../../base/operator-advice.js';
-import { hex } from '../../base/units.js';
-import type { Founding } from '../../cluster/founding.js';
-import { momentText } from '../../restore/history.js';
-import { doubtAbout } from '../../restore/recover/ranking.js';
-import type { AnySource, Recovered } from '../../restore/recover/recovered-database.js';
+import { shellWord } from '../../../base/operator-advice.js';
+import { hex } from '../../../base/units.js';
+import type { Founding } from '../../../cluster/founding.js';
+import { momentText } from '../../../restore/history.js';
+import { doubtAbout } from '../../../restore/recover/ranking.js';
+import type { AnySource, Recovered } from '../../../restore/recover/recovered-database.js';
 import { findingLines } from './salvage.js';
-import type { MemberRecord } from '../../cluster/member-record.js';
+import type { MemberRecord } from '../../../cluster/member-record.js';
 
 export interface NewCluster {
   readonly founding: Founding;

@@ -3,23 +3,23 @@
 // It changes the membership as --join with --join-replace does, and then swaps in an empty log with the new
 // ID. The member's first start continues from there (server/boot/prepared-join.ts).
 
-import { WAL_SEGMENT_BYTES } from '../../base/limits.js';
-import { type Logger, silentLogger } from '../../base/log.js';
-import { hex } from '../../base/units.js';
-import type { DatabaseSize } from '../../cluster/capacity.js';
-import type { Founding } from '../../cluster/founding.js';
-import type { RunningCluster } from '../../cluster/joining.js';
-import { type MemberRecord, membersJson } from '../../cluster/member-record.js';
-import { canonicalUrls, urlsComplaint } from '../../cluster/peer-urls.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../../config/member-options.js';
-import { probePeers } from '../../peer/port-probe.js';
-import type { MembershipCall, MembershipCalls } from '../../server/boot/membership-calls.js';
-import { joinOptionsOf, selfJoin } from '../../server/boot/self-join.js';
-import { type SwapRecord, writeSwap } from '../../server/examination/swap-record.js';
-import { holdsWal } from '../../storage/datadir.js';
-import { createWal } from '../../storage/wal/wal.js';
-import { badArguments, ExitCode, Failure } from '../command/failure.js';
-import type { Call } from './call.js';
+import { WAL_SEGMENT_BYTES } from '../../../base/limits.js';
+import { type Logger, silentLogger } from '../../../base/log.js';
+import { hex } from '../../../base/units.js';
+import type { DatabaseSize } from '../../../cluster/capacity.js';
+import type { Founding } from '../../../cluster/founding.js';
+import type { RunningCluster } from '../../../cluster/joining.js';
+import { type MemberRecord, membersJson } from '../../../cluster/member-record.js';
+import { canonicalUrls, urlsComplaint } from '../../../cluster/peer-urls.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from '../../../config/member-options.js';
+import { probePeers } from '../../../peer/port-probe.js';
+import type { MembershipCall, MembershipCalls } from '../../../server/boot/membership-calls.js';
+import { joinOptionsOf, selfJoin } from '../../../server/boot/self-join.js';
+import { type SwapRecord, writeSwap } from '../../../server/examination/swap-record.js';
+import { holdsWal } from '../../../storage/datadir.js';
+import { createWal } from '../../../storage/wal/wal.js';
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import type { Call } from '../call.js';
 import { InPlaceTarget } from './in-place-target.js';
 
 /** What etcdctl has found out about the cluster, and its connection. */

@@ -1,36 +1,36 @@
 // `recover`: ranks the sources, and writes a new one-member cluster from the one that loses least.
 
 import { join } from 'node:path';
-import { utf8 } from '../../base/bytes.js';
-import { crc32c } from '../../base/crc32c.js';
-import { WAL_SEGMENT_BYTES } from '../../base/limits.js';
-import { silentLogger } from '../../base/log.js';
-import { hex } from '../../base/units.js';
-import type { Founding } from '../../cluster/founding.js';
-import { type Predecessor, succeededAt } from '../../cluster/predecessors.js';
-import { storeRecoverySource } from '../../cluster/restore-source.js';
-import type { Host } from '../../host/host.js';
-import { BackupError } from '../../host/object-store.js';
-import { predecessorsOf } from '../../restore/in-place/stored-member.js';
-import { recordOrigin } from '../../restore/origin.js';
-import { type Plan, planRecovery } from '../../restore/recover/ranking.js';
+import { utf8 } from '../../../base/bytes.js';
+import { crc32c } from '../../../base/crc32c.js';
+import { WAL_SEGMENT_BYTES } from '../../../base/limits.js';
+import { silentLogger } from '../../../base/log.js';
+import { hex } from '../../../base/units.js';
+import type { Founding } from '../../../cluster/founding.js';
+import { type Predecessor, succeededAt } from '../../../cluster/predecessors.js';
+import { storeRecoverySource } from '../../../cluster/restore-source.js';
+import type { Host } from '../../../host/host.js';
+import { BackupError } from '../../../host/object-store.js';
+import { predecessorsOf } from '../../../restore/in-place/stored-member.js';
+import { recordOrigin } from '../../../restore/origin.js';
+import { type Plan, planRecovery } from '../../../restore/recover/ranking.js';
 import {
   type AnySource,
   buildDatabase,
   type Recovered,
-} from '../../restore/recover/recovered-database.js';
-import { recoveredRevision } from '../../restore/recover/revision-floor.js';
-import { sampleAll } from '../../restore/recover/source.js';
-import type { DirectorySurvey } from '../../restore/salvage/directory-survey.js';
-import type { Succession } from '../../server/snapshots/snapshot-restoration.js';
-import { type Opened, revisionOf } from '../../server/state/open-database.js';
-import { readOrigin, writeOrigin } from '../../storage/archive/ancestry-file.js';
-import { checkVerdict } from '../../storage/verdict-file.js';
-import { badArguments, ExitCode, Failure } from '../command/failure.js';
-import { requireFormat } from '../keys/key-text.js';
-import { goalOf } from './backup-source.js';
-import type { Call } from './call.js';
-import { diskWords, newMemberHost } from './database-file.js';
+} from '../../../restore/recover/recovered-database.js';
+import { recoveredRevision } from '../../../restore/recover/revision-floor.js';
+import { sampleAll } from '../../../restore/recover/source.js';
+import type { DirectorySurvey } from '../../../restore/salvage/directory-survey.js';
+import type { Succession } from '../../../server/snapshots/snapshot-restoration.js';
+import { type Opened, revisionOf } from '../../../server/state/open-database.js';
+import { readOrigin, writeOrigin } from '../../../storage/archive/ancestry-file.js';
+import { checkVerdict } from '../../../storage/verdict-file.js';
+import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import { requireFormat } from '../../keys/key-text.js';
+import { goalOf } from '../backup-source.js';
+import type { Call } from '../call.js';
+import { diskWords, newMemberHost } from '../database-file.js';
 import type { InPlaceTarget } from './in-place-target.js';
 import { distinctNames, isArchiveUrl, SourceReader } from './recover-sources.js';
 import { inPlaceTargetOf, newIdentity, type Places, unusedPlaces } from './recover-target.js';
@@ -42,9 +42,9 @@ import {
   startLines,
 } from './recover-text.js';
 import { findingLines, RESULTS } from './salvage.js';
-import { restored } from './snapshot-restore.js';
-import { StepProgress } from './step-progress.js';
-import { withTemporaryFolder } from './temporary-folder.js';
+import { restored } from '../snapshot-restore.js';
+import { StepProgress } from '../step-progress.js';
+import { withTemporaryFolder } from '../temporary-folder.js';
 
 const TARGET_FLAGS = ['data-dir', 'name', 'initial-advertise-peer-urls'];
 const TARGET_TEXT = '--data-dir, --name and --initial-advertise-peer-urls';
