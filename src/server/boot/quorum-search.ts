@@ -23,6 +23,11 @@ import {
   type Responder,
   type Rival,
 } from './second-cluster-rule.js';
+import {
+  encodeAnnouncement,
+  parseAnnouncement,
+  type StartAnnouncement,
+} from './start-announcement.js';
 
 /** Enough for the others to replace this member as their leader. */
 const ELECTIONS_AWAITED = 3;
@@ -40,11 +45,12 @@ export function searchQuorum(
   done: (outcome?: Outcome, refusal?: string) => void,
 ): Question {
   const { host, member, paths } = ports;
-  const { clusterId, term, index, revision } = own.position;
+  const { position } = own;
+  const { clusterId } = position;
   // Only a forced member keeps its cluster ID. For the others, any cluster counts.
   const isForced = own.kind === 'forced';
-  const prefix = `the member is forcing a new cluster ${isForced ? clusterId : 0} at `;
-  const announcement = `${prefix}${term}/${index}/${revision}/${own.id}/${clusterId}\n`;
+  const scope = isForced ? clusterId : '0';
+  const announcement = encodeAnnouncement({ ...position, scope, id: own.id });
   const isCopy = isForced && own.isMoved;
   const isRelated = (report: PeerReport): boolean =>
     !isForced || [hex(report.clusterId), report.source?.clusterId].includes(clusterId);
@@ -52,18 +58,20 @@ export function searchQuorum(
   const elections = (): number =>
     (host.clock.monotonicUs() - startUs) / 1000 / member.electionTimeoutMs;
   let questions: Question[] = [];
-  let first = { position: own.position, id: Number(own.id), url: '' };
+  let first = { position, id: Number(own.id), url: '' };
   let quorum: PeerReport | undefined;
   const cancel = (): void => {
     for (const question of questions) question.cancel();
   };
   /** Earlier releases omit the last fields, and compare only the logs. Both sides must agree. */
-  const compete = (peer: Peer, fields: readonly string[]): void => {
-    const [term, index, revision, id = Number(peer.id)] = fields.map(Number);
-    const position = { term, index, revision, clusterId: fields[4] };
-    const comparable = fields[4] === undefined ? { ...first.position, term, index } : position;
+  const compete = (peer: Peer, rival: StartAnnouncement): void => {
+    const { term, index, revision = 0 } = rival;
+    // Every release compares the IDs as doubles.
+    const id = Number(rival.id ?? peer.id);
+    const theirs = { term, index, revision, clusterId: rival.clusterId ?? '' };
+    const comparable = rival.clusterId === undefined ? { ...first.position, term, index } : theirs;
     if ((comparePositions(comparable, first.position) || first.id - id) > 0)
-      first = { position, id, url: peer.peerUrls.join() };
+      first = { position: theirs, id, url: peer.peerUrls.join() };
   };
   const act = (rival: Rival, responder?: Responder): void => {
     const outcome = decideBeside(own, rival, responder);
@@ -83,8 +91,9 @@ export function searchQuorum(
     let isSettled = true;
     const onResponse = (peer: Peer, response: PeerReport | string | undefined): void => {
       if (typeof response === 'string') {
-        const competes = !isCopy && response !== announcement && response.startsWith(prefix);
-        if (competes) compete(peer, response.slice(prefix.length).trim().split('/'));
+        const rival = parseAnnouncement(response);
+        const competes = !isCopy && response !== announcement && rival?.scope === scope;
+        if (competes) compete(peer, rival);
         if (competes || response === LOADING || elections() < ELECTIONS_AWAITED) isSettled = false;
       } else if (response && isRelated(response)) quorum = response;
       // Without a standing a quorum proves little, so the other members may still respond.

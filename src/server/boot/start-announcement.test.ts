@@ -1,0 +1,47 @@
+// The announcement keeps the bytes of release 1.0.0, and parses back to its fields.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { SEED } from '../../../test/harness/run-settings.js';
+import { LOADING } from '../origin/peer-report.js';
+import { encodeAnnouncement, parseAnnouncement } from './start-announcement.js';
+
+const SETTINGS = { seed: SEED, numRuns: 300 };
+const PREFIX = 'the member is forcing a new cluster c1 at ';
+const counter = fc.maxSafeNat();
+const id = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
+const hexId = id.map((value) => value.toString(16));
+const fields = fc.tuple(counter, counter, counter, id, fc.oneof(hexId, fc.constant('')));
+
+test('an announcement with the fields of any release parses back', () => {
+  const property = fc.property(
+    hexId,
+    fields,
+    fc.integer({ min: 2, max: 5 }),
+    (scope, all, count) => {
+      const [term, index, revision, id, clusterId] = all.slice(0, count);
+      const announcement = { scope, term, index, revision, id, clusterId };
+      assert.deepEqual(parseAnnouncement(encodeAnnouncement(announcement)), announcement);
+    },
+  );
+  fc.assert(property, SETTINGS);
+});
+
+test('the bytes are those of release 1.0.0, and later fields are ignored', () => {
+  const announcement = { scope: 'c1', term: 2, index: 30, revision: 7, id: 9n, clusterId: 'c1' };
+  assert.equal(encodeAnnouncement(announcement), `${PREFIX}2/30/7/9/c1\n`);
+  assert.equal(encodeAnnouncement({ ...announcement, clusterId: '' }), `${PREFIX}2/30/7/9/\n`);
+  assert.deepEqual(parseAnnouncement(`${PREFIX}2/30/7/9/c1/later\n`), announcement);
+});
+
+test('other text is no announcement, and no text makes the parser throw', () => {
+  for (const text of ['', LOADING, `${PREFIX}2\n`, `${PREFIX}2/3`, `${PREFIX}2/3/4/0x5\n`])
+    assert.equal(parseAnnouncement(text), undefined, text);
+  const tails = fc.string({ unit: fc.constantFrom(...'019/a-. '), maxLength: 12 });
+  const property = fc.property(tails, (tail) => {
+    const parsed = parseAnnouncement(`${PREFIX}${tail}\n`);
+    assert.equal(parsed !== undefined, /^\d+\/\d+(\/\d+(\/\d+(\/\S*)?)?)?$/.test(tail));
+  });
+  fc.assert(property, SETTINGS);
+});
