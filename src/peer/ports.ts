@@ -69,8 +69,8 @@ export interface PeerHost {
   reportExit?(id: MemberId): void;
   /** Was it a member once? Then it may never be one again. */
   isRemoved(id: MemberId): boolean;
-  /** Whether a recovery has put this member in the place of that one's cluster. */
-  succeeds?(id: MemberId): boolean;
+  /** Whether a recovery has put this member in the place of that one's cluster. `greeting` is the sender's. */
+  succeeds?(id: MemberId, greeting: string | undefined): boolean;
   /** The others say that this member is none of them any more. `successorUrl`: a recovered cluster says so. */
   onRemoved(from?: MemberId, successorUrl?: string): void;
   /** The value of HISTORY_HEADER. */

@@ -240,7 +240,8 @@ export class RaftHandler {
   /** The source of the recovery may be older than either of the two members. */
   private isFromPredecessor(exchange: HttpExchange): boolean {
     const ids = ['x-server-from', 'x-raft-to'].map((name) => parseId(exchange.header(name) ?? ''));
-    return ids.some((id) => id !== undefined && this.local.host.succeeds?.(id));
+    const greeting = greetingOf(exchange);
+    return ids.some((id) => id !== undefined && this.local.host.succeeds?.(id, greeting));
   }
 
   /** A member that we do not know yet can be answered nevertheless. */

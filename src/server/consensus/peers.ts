@@ -36,6 +36,7 @@ export interface PeersPorts {
 interface PeerAdmission extends Required<Pick<PeerHost, 'greeting' | 'onGreeting' | 'blocks'>> {
   admits(message: Message): boolean;
   acceptsRemovalBy(id: MemberId): boolean;
+  sparesRestored(greeting: string | undefined): boolean;
 }
 
 export class Peers implements PeerHost {
@@ -151,8 +152,9 @@ export class Peers implements PeerHost {
     return this.ports.membership().isRemoved(id);
   }
 
-  succeeds(id: MemberId): boolean {
-    return this.ports.stopsPredecessors && this.ports.membership().succeeds(id);
+  succeeds(id: MemberId, greeting: string | undefined): boolean {
+    const { stopsPredecessors, membership, admission } = this.ports;
+    return stopsPredecessors && membership().succeeds(id) && !admission.sparesRestored(greeting);
   }
 
   onRemoved(from?: MemberId, successorUrl?: string): void {

@@ -10,6 +10,7 @@ import {
   ScriptedPeers,
   standingOf,
 } from '../../../test/doubles/scripted-peers.js';
+import { utf8 } from '../../base/bytes.js';
 import { Errors } from '../../base/errors.js';
 import { entryCrc } from '../../storage/bolt/history-stamp.js';
 import { MessageType, newMessage } from '../../wire/gen/raftpb.js';
@@ -52,7 +53,7 @@ class Member extends ScriptedPeers {
     const state = {
       membership,
       store: this.store,
-      backend: { history: () => this.standing.history },
+      backend: { history: () => this.standing.history, get: () => this.recoveredFrom },
     };
     this.admission = new Admission({
       ...{ ...this.ports, options: this.ports.member, raft: this.raft, metrics: this.metrics },
@@ -547,4 +548,21 @@ test('a member without an origin compares no data, and reports the term of its l
   assert.deepEqual([member.blocks(2), commit()], [false, { index: 9, term: 3 }]);
   member.raft.committedIndex = 5;
   assert.deepEqual(commit(), { index: 5, term: 2 });
+});
+
+test('a recovered member spares a restored peer that is new or has its data, or while it has no leader', () => {
+  const member = new Member('origin:1000 2@1005');
+  const spares = (history, fields) =>
+    member.admission.sparesRestored(standingText(standingOf(history, { revision: 10, ...fields })));
+  const [LED, alone] = ['origin:10 2@5', { role: 'leaderless' }];
+  assert.equal(member.admission.sparesRestored(undefined), false);
+  assert.equal(spares(SERVED, { role: 'leader' }), false);
+  assert.equal(spares(LED, alone), true);
+  assert.equal(spares(`origin:${1e13} 2@${1e13}`, alone), false);
+  member.raft.lead = 1n;
+  assert.equal(spares(RESTORED, alone), true);
+  assert.equal(spares(LED, { ...alone, revision: 1000 }), false);
+  member.recoveredFrom = utf8(JSON.stringify({ startRevision: 1000 }));
+  assert.equal(spares(LED, { role: 'follower', revision: 999 }), false);
+  assert.equal(spares(LED, { ...alone, revision: 1000 }), true);
 });

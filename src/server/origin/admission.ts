@@ -6,12 +6,13 @@
 
 import { hex, type MemberId } from '../../base/units.js';
 import { movedUrls } from '../../cluster/own-peer-urls.js';
+import { recoverySourceOf } from '../../cluster/restore-source.js';
 import type { GreetingSource } from '../../peer/ports.js';
 import type { History } from '../../storage/bolt/history-stamp.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict, type VerdictKind } from '../../storage/verdict-file.js';
 import { type Message, MessageType } from '../../wire/gen/raftpb.js';
-import { conflictOf } from './comparison.js';
+import { conflictOf, hasHadLeader } from './comparison.js';
 import { hasCommittedMore, isUnheard, mayHaveNewerData } from './election-rules.js';
 import { LocalView, type LocalViewPorts } from './local-view.js';
 import { checkMessage, checkStanding, isFromLeader, isOnlyVoter } from './message-checks.js';
@@ -30,6 +31,8 @@ import { Survey, type SurveyPorts } from './survey.js';
 
 /** A refused peer dials ten times per second, and a candidate campaigns within two election timeouts. */
 const LAPSE_ELECTIONS = 3;
+/** Only `etcdutl recover` takes the Raft index from the clock, and its random IDs never repeat. */
+const RECOVERED_INDEX_MIN = 1e13;
 
 export interface AdmissionPorts extends LocalViewPorts, PeerTablePorts, SurveyPorts {
   readonly paths: DataDirPaths;
@@ -100,6 +103,19 @@ export class Admission {
   acceptsRemovalBy(id: MemberId): boolean {
     const peer = this.peers.get(id);
     return peer.conflict === undefined || standingOf(peer)?.role !== 'leaderless';
+  }
+
+  /** Whether to spare a peer that this member's recovery lists as removed, because a restore repeats IDs. */
+  sparesRestored(greeting: string | undefined): boolean {
+    const theirs = parseStanding(greeting);
+    if (!theirs?.history.origin?.revision) return false;
+    if (theirs.commit.index >= RECOVERED_INDEX_MIN) return false;
+    // It has no writes of its own yet, and its survey makes it wait for this member.
+    if (!hasHadLeader(theirs)) return true;
+    // Stopping it would leave no cluster that serves. It dials again once this member has a leader.
+    if (this.local.lead === 0n) return true;
+    const source = recoverySourceOf(this.ports.state().backend);
+    return source !== undefined && theirs.revision >= source.startRevision;
   }
 
   /** Whether a member that has never had a leader waits for a peer that may have more. */
