@@ -18,14 +18,30 @@ export interface DataPosition {
   readonly term: number;
   readonly index: number;
   readonly revision: number;
+  /** The part of `revision` that recoveries have added. Releases up to 1.0.0 omit it. */
+  readonly raisedBy?: number;
 }
 
 export type RecoverySource = DataPosition & { readonly startRevision: number };
 
 export function storeRecoverySource(store: Backend, source: RecoverySource): void {
+  const earlier = recoverySourceOf(store);
   // The compaction after an earlier recovery has dropped the newest changes if they were deletions.
-  const revision = Math.max(source.revision, recoverySourceOf(store)?.revision ?? 0);
-  store.put('cluster', RECOVERY_KEY, utf8(JSON.stringify({ ...source, revision })));
+  const revision = Math.max(source.revision, earlier?.revision ?? 0);
+  const raisedBy = raiseIn(revision, earlier);
+  store.put('cluster', RECOVERY_KEY, utf8(JSON.stringify({ ...source, revision, raisedBy })));
+}
+
+/** The `raisedBy` of a revision in a database whose latest recovery was from `source`. */
+export function raiseIn(revision: number, source: RecoverySource | undefined): number {
+  if (source === undefined || revision < source.revision) return 0;
+  const latest = revision >= source.startRevision ? source.startRevision - source.revision : 0;
+  return (source.raisedBy ?? 0) + latest;
+}
+
+/** The revision that the writes alone would have reached. */
+export function unraisedRevision({ revision, raisedBy = 0 }: DataPosition): number {
+  return revision - raisedBy;
 }
 
 export function recoverySourceOf(store: Pick<Backend, 'get'>): RecoverySource | undefined {

@@ -2,7 +2,7 @@
 
 import { assert } from '../base/assert.js';
 import type { Disk } from '../host/host.js';
-import { writeAncestry, writeOrigin } from '../storage/archive/ancestry-file.js';
+import { writeAncestry, writeOrigins } from '../storage/archive/ancestry-file.js';
 import { Lineage } from '../storage/archive/lineage.js';
 import type { History, Range } from './history.js';
 
@@ -17,6 +17,6 @@ export function recordOrigin(
   const { timeline, tip } = new Lineage(histories).headOf(restored);
   const { index, mark, revision, timeMs } = tip;
   const source = { timelineId: timeline.id, tip: { index, mark, revision, timeMs } };
-  writeOrigin(disk, memberDir, range.timeline.clusterId);
+  writeOrigins(disk, memberDir, [range.timeline.clusterId]);
   writeAncestry(disk, memberDir, { found: {}, uploaded: [], source });
 }

@@ -57,9 +57,9 @@ export const MEMBER_ENTRIES = {
     damage: 'Earlier timelines are kept.',
   },
   'backup-origin': {
-    purpose: 'The cluster whose backup was restored',
+    purpose: 'The earlier clusters whose backup this one continues',
     writer: '`backup restore` and `recover`',
-    damage: "The member does not write to that cluster's archive.",
+    damage: 'The member does not write to their archive.',
   },
   origin: {
     purpose: 'The fingerprint of a restore',

@@ -5,7 +5,7 @@
 
 import { hex } from '../../base/units.js';
 import { BackupError, type StoreDone } from '../../host/object-store.js';
-import { readOrigin } from '../../storage/archive/ancestry-file.js';
+import { readOrigins } from '../../storage/archive/ancestry-file.js';
 import { listSegments, listTimelines } from '../../storage/archive/listing.js';
 import {
   isEncrypted,
@@ -58,7 +58,7 @@ export class Survey {
     this.target = target;
     this.acceptedClusters = [
       hex(member.clusterId),
-      readOrigin(member.host.disk, `${member.options.dataDir}/member`),
+      ...readOrigins(member.host.disk, `${member.options.dataDir}/member`),
     ];
   }
 

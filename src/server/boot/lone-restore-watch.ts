@@ -7,6 +7,7 @@
 
 import { PEER_REDIAL_MS } from '../../base/limits.js';
 import { hasAddress } from '../../cluster/predecessors.js';
+import { unraisedRevision } from '../../cluster/restore-source.js';
 import { storeVerdict } from '../../storage/verdict-file.js';
 import type { Question } from '../consensus/ask-member.js';
 import { askHash, HASH_TIMEOUT_MS } from '../maintenance/peer-hashes.js';
@@ -52,7 +53,7 @@ export function watchLoneRestore(ports: WatchPorts, restore: LoneRestore): Quest
   /** The peer port of Go etcd reveals a revision only through a hash. */
   const askRevision = (url: string, report: PeerReport): Question => {
     const question = { ...ports, clusterId: report.clusterId, timeoutMs: HASH_TIMEOUT_MS };
-    const request = { member: { id: 0n, peerUrls: [url] }, revision: position.revision };
+    const request = { member: { id: 0n, peerUrls: [url] }, revision: unraisedRevision(position) };
     return askHash(question, request, (hash) => {
       if (typeof hash === 'object' || hash.includes('has been compacted')) act(report, 'gives-way');
       else if (hash.includes('future revision')) act(report, 'has-newer-data');

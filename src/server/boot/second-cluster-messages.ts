@@ -6,7 +6,7 @@ import {
   SECOND_CLUSTER_SECTION,
 } from '../../base/operator-advice.js';
 import { hex } from '../../base/units.js';
-import type { DataPosition } from '../../cluster/restore-source.js';
+import { type DataPosition, unraisedRevision } from '../../cluster/restore-source.js';
 import { type Claim, listedUrlsOf, type Outcome, type Rival } from './second-cluster-rule.js';
 
 const CAUSES = {
@@ -20,7 +20,7 @@ export function secondClusterText(own: Claim, rival: Rival, outcome: Outcome): s
   const [who, theirs] = describe(rival);
   const note = own.kind === 'forced' ? "; a starting member's revision omits its WAL" : '';
   const positions = `This member has ${positionText(own.position)}, and the other side ${theirs}${note}`;
-  const keepsMember = outcome === 'has-newer-data' || outcome === 'maybe-copy';
+  const keepsMember = outcome !== 'gives-way';
   const section = keepsMember ? SECOND_CLUSTER_SECTION : KEEP_MEMBER_SECTION;
   return `${CAUSES[own.kind]}: ${who}. ${positions}. Each side may have writes that the other lacks. ${stepText(own, rival, outcome)}. ${section}`;
 }
@@ -33,6 +33,8 @@ function stepText(own: Claim, rival: Rival, outcome: Outcome): string {
     : '';
   if (outcome === 'has-newer-data')
     return `That cluster's data is older: stop its members until they have joined this one${raise}`;
+  if (outcome === 'maybe-unrelated')
+    return "That cluster has peer URLs that the old cluster did not have, and lacks this member's. If it is unrelated, start this member with --restore-check=false";
   const apart = own.kind === 'restored' ? '--restore-check=false' : 'a peer URL of its own';
   if (outcome === 'maybe-copy')
     return `This process is not reachable at its peer URL. If it is a copy, ${own.kind === 'recovered' ? 'recover it --in-place with' : 'give it'} ${apart}`;
@@ -59,6 +61,8 @@ function describe(rival: Rival): [who: string, position: string] {
 }
 
 /** A restore begins a new log, in term 1. */
-function positionText({ term, index, revision }: DataPosition): string {
-  return `revision ${revision}${term > 1 ? ` (entry ${index} of term ${term})` : ''}`;
+function positionText(position: DataPosition): string {
+  const { term, index, revision, raisedBy } = position;
+  const raise = raisedBy ? `, raised to ${revision}` : '';
+  return `revision ${unraisedRevision(position)}${raise}${term > 1 ? ` (entry ${index} of term ${term})` : ''}`;
 }

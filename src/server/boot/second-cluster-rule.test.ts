@@ -2,12 +2,19 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { membersOf, standingOf } from '../../../test/doubles/scripted-peers.js';
+import { membersOf, standingOf, urlOf } from '../../../test/doubles/scripted-peers.js';
 import { comparePositions, decideBeside } from './second-cluster-rule.js';
 
 const at = (clusterId, term, index, revision) => ({ clusterId, term, index, revision });
-const OWN = { kind: 'recovered', id: 1n, position: at('c1', 2, 30, 20), isMoved: false };
+const OWN = {
+  kind: 'recovered',
+  id: 1n,
+  position: at('c1', 2, 30, 20),
+  isMoved: false,
+  urls: [urlOf(1)],
+};
 const quorum = (revision, source, members = '2 3') => ({
+  clusterId: 0xc9n,
   members: membersOf(members),
   standing: revision && standingOf('origin:0 2@5', { revision }),
   source: source && { startRevision: 1000, ...source },
@@ -65,4 +72,41 @@ test('a forced member stays in a quorum that lists it and continues its history'
   assert.equal(decideBeside(forced('origin:0 2@5'), listing, 'self'), 'member');
   assert.equal(decideBeside(forced('origin:0 2@5#1'), listing, 'self'), 'gives-way');
   assert.equal(decideBeside(forced('origin:0 2@5'), quorum(20), 'self'), 'gives-way');
+});
+
+test('the raise of an earlier recovery does not count as data', () => {
+  const own = { ...OWN, position: { ...at('c1', 2, 530, 520), raisedBy: 500 } };
+  const earlier = (startRevision) => ({ ...at('c0', 2, 9, 10), startRevision });
+  for (const [rival, isOlder] of [
+    [quorum(19), true],
+    [quorum(20), false],
+    [quorum(519, earlier(510)), true],
+    [quorum(520, earlier(510)), false],
+    [quorum(309, earlier(300)), true],
+    [quorum(310, earlier(300)), false],
+    [quorum(1009, earlier(1000)), true],
+    [quorum(1010, earlier(1000)), false],
+    [quorum(1000, { ...at('c2', 2, 40, 719), raisedBy: 700 }), true],
+    [quorum(1000, { ...at('c2', 2, 40, 720), raisedBy: 700, index: 530 }), false],
+    // Release 1.0.0 has recovered the same cluster, and recorded no raise.
+    [quorum(1004, at('c1', 2, 525, 515)), true],
+    [quorum(1005, at('c1', 2, 525, 515)), false],
+  ])
+    assert.equal(decideBeside(own, rival, 'self'), isOlder ? 'has-newer-data' : 'gives-way');
+});
+
+test('a quorum that shares only some addresses with the old cluster may be unrelated', () => {
+  const decide = (rival, fields) =>
+    decideBeside({ ...OWN, otherUrls: [urlOf(2)], ...fields }, rival, 'self');
+  const partly = quorum(5, undefined, '2 3');
+  assert.equal(decide(partly), 'maybe-unrelated');
+  const snapshot = at('', 2, 30, 20);
+  assert.equal(decide(quorum(1000, snapshot), { position: snapshot }), 'maybe-unrelated');
+  for (const outcome of [
+    decide(partly, { oldIds: [3n] }),
+    decide({ ...partly, clusterId: 0xc1n }),
+    decide(quorum(1000, at('c1', 2, 20, 10))),
+    ...['1 2 3', '2', '3'].map((members) => decide(quorum(5, undefined, members))),
+  ])
+    assert.equal(outcome, 'has-newer-data');
 });

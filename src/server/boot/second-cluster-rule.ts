@@ -1,7 +1,9 @@
 // The one decision for a member that begins a cluster by force, a recovery or a lone restore, and finds
 // another cluster. No I/O. "Beside another cluster" in docs/reference/RESTORE.md has it as a table.
 
-import type { DataPosition } from '../../cluster/restore-source.js';
+import { hex } from '../../base/units.js';
+import { hasAddress } from '../../cluster/predecessors.js';
+import { type DataPosition, raiseIn, unraisedRevision } from '../../cluster/restore-source.js';
 import type { History } from '../../storage/bolt/history-stamp.js';
 import { continues } from '../origin/comparison.js';
 import type { PeerReport } from '../origin/peer-report.js';
@@ -16,6 +18,10 @@ export interface Claim {
   /** Its flags and its directory have different peer URLs. */
   readonly isMoved: boolean;
   readonly history?: History;
+  /** The peer URLs of the other old members. A forced member omits them: it meets only its own cluster. */
+  readonly otherUrls?: readonly string[];
+  /** The members that a recovery lists as removed. */
+  readonly oldIds?: readonly bigint[];
 }
 
 /** A cluster with a quorum, or a member that is starting one and goes first. */
@@ -23,7 +29,13 @@ export type Rival = PeerReport | { readonly url: string; readonly position: Data
 /** Who responds at the member's peer URL: this process, or a member of the other cluster. */
 export type Responder = 'self' | 'original' | undefined;
 /** A `copy` begins its cluster, and a `member` starts in the other one. The rest refuse. */
-export type Outcome = 'copy' | 'member' | 'maybe-copy' | 'has-newer-data' | 'gives-way';
+export type Outcome =
+  | 'copy'
+  | 'member'
+  | 'maybe-copy'
+  | 'maybe-unrelated'
+  | 'has-newer-data'
+  | 'gives-way';
 
 export function decideBeside(own: Claim, rival: Rival, responder: Responder): Outcome {
   if ('url' in rival) return 'gives-way';
@@ -33,6 +45,7 @@ export function decideBeside(own: Claim, rival: Rival, responder: Responder): Ou
     return own.kind === 'forced' && own.isMoved ? 'copy' : 'maybe-copy';
   const theirs = listedUrlsOf(own, rival) && rival.standing?.history;
   if (theirs && own.history && continues(theirs, own.history)) return 'member';
+  if (mayBeUnrelated(own, rival)) return 'maybe-unrelated';
   return lacksData(rival, own.position) ? 'has-newer-data' : 'gives-way';
 }
 
@@ -48,10 +61,33 @@ export function comparePositions(one: DataPosition, other: DataPosition): number
   return isSameLog ? byLog : one.revision - other.revision || byLog;
 }
 
-/** A recovered cluster counts as its source and the writes since, without the raise between them. */
+/** An old member's host may have moved to another cluster, whose revision says nothing about this data. */
+function mayBeUnrelated(own: Claim, { clusterId, members, source }: PeerReport): boolean {
+  const { otherUrls = [], oldIds = [], position } = own;
+  const sourceId = position.clusterId;
+  if (sourceId !== '' && [hex(clusterId), source?.clusterId].includes(sourceId)) return false;
+  if (members.some(({ id }) => oldIds.includes(id))) return false;
+  const countAt = (urls: readonly string[]): number =>
+    members.filter(({ peerUrls }) => peerUrls.some((url) => hasAddress(urls, url))).length;
+  const sharedCount = countAt(otherUrls);
+  return countAt(own.urls) === 0 && sharedCount > 0 && sharedCount < members.length;
+}
+
+/** Each side counts as its source and the writes since, without the raise of any recovery. */
 function lacksData({ standing, source }: PeerReport, own: DataPosition): boolean {
   const revision = standing?.revision ?? Number.POSITIVE_INFINITY;
-  if (source === undefined || own.revision >= source.startRevision) return revision < own.revision;
-  const lacked = comparePositions(own, source) > 0 ? Math.abs(own.revision - source.revision) : 0;
+  if (source === undefined) return revision < unraisedRevision(own);
+  if (own.revision >= source.startRevision) {
+    // Without a known raise of its own, this member has the one of the other side.
+    const theirs = own.raisedBy ? revision - raiseIn(revision, source) : revision;
+    return theirs < unraisedRevision(own);
+  }
+  const [ownData, sourceData] = [own, source].map((position) =>
+    own.clusterId !== '' && own.clusterId === source.clusterId
+      ? position
+      : { ...position, revision: unraisedRevision(position) },
+  );
+  const isNewer = comparePositions(ownData, sourceData) > 0;
+  const lacked = isNewer ? Math.abs(ownData.revision - sourceData.revision) : 0;
   return revision - source.startRevision < lacked;
 }

@@ -34,6 +34,8 @@ function start(
     isRestored = false,
     source = '',
     recoveredFrom = {},
+    usedOldData = undefined,
+    kept = '',
     ...options
   } = {},
 ) {
@@ -55,6 +57,10 @@ function start(
   world.ports.dialingUrls = new Set();
   const replay = { nodeId: 5n, lastTerm, lastIndex: 100 };
   world.disk.makeDirectory(PATHS.memberDir);
+  if (kept) {
+    world.disk.makeDirectory(kept);
+    world.disk.open(`${kept}/db`, { mode: 'create-new' }).close();
+  }
   return {
     world,
     pending: guardFirstStart(
@@ -63,7 +69,7 @@ function start(
         paths: PATHS,
         replay,
         opened,
-        swap: isInPlace ? { movesTo: 'old', recovery: {} } : undefined,
+        swap: isInPlace ? { movesTo: 'old', recovery: { usedOldData } } : undefined,
       },
       (refusal, loneRestore) => {
         world.loneRestore = loneRestore;
@@ -256,4 +262,22 @@ test('a restored copy starts beside its running original, and a recovered one ne
   const { world } = start({ 1: {}, 2: QUORUM }, restored);
   assert.match(world.result(), /If it is a copy, give it --restore-check=false\. /);
   assert.match(world.read('/data/member/start-refused'), /^restored: /);
+});
+
+test('the advice for another peer URL names the old data only if it was a source', () => {
+  for (const usedOldData of [true, false, undefined]) {
+    const kept = `${PATHS.memberDir}/old`;
+    const { world } = start({}, { advertisePeerUrls: [urlOf(4)], usedOldData, kept });
+    assert.equal(world.result().includes(kept), usedOldData === true);
+  }
+});
+
+test('a lone restore of a recovered cluster does not count its raise', () => {
+  const recoveredFrom = { ...SOURCE, revision: 2, startRevision: 6 };
+  const peer = { ...QUORUM, ...reportingPeer('1 2', standingOf('', { revision: 3 })) };
+  const restored = { old: [], isRestored: true, source: [1, 2].map(urlOf).join(), recoveredFrom };
+  assert.match(
+    start({ 2: peer }, restored).world.result(),
+    /revision 3, raised to 7, .*To keep it/,
+  );
 });

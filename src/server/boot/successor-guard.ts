@@ -9,7 +9,7 @@ import { PEER_REDIAL_MS } from '../../base/limits.js';
 import { SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
 import { storedMembers } from '../../cluster/membership.js';
 import { clusterUrlsOf, hasAddress, storedPredecessors } from '../../cluster/predecessors.js';
-import { recoverySourceOf, restoreSourceUrls } from '../../cluster/restore-source.js';
+import { raiseIn, recoverySourceOf, restoreSourceUrls } from '../../cluster/restore-source.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Question } from '../consensus/ask-member.js';
@@ -24,7 +24,7 @@ import { movedUrls } from '../../cluster/own-peer-urls.js';
 /** Go etcd redials as often. */
 const DIALS_AWAITED_MS = 5 * PEER_REDIAL_MS;
 
-/** What lone-restore-watch.ts continues with. `otherUrls` are the other members'. */
+/** What lone-restore-watch.ts continues with. */
 export type LoneRestore = Claim & { readonly otherUrls: readonly string[] };
 
 export interface RecoveredMember {
@@ -50,11 +50,16 @@ export function guardFirstStart(
   // In place, the URL comes from the directory, which may be a copy or have moved to another machine.
   if (swap?.recovery !== undefined && movedTo !== undefined) {
     const kept = keptDirectories(host.disk, paths, swap.movesTo).join();
-    const source = kept && `, and with ${kept} in place of this directory as a source`;
-    const reason = `this member was recovered with another peer URL, ${stored.join()}. Run etcdutl recover again with --data-dir ${paths.dataDir} --initial-advertise-peer-urls ${movedTo.join()}${source}. ${SECOND_CLUSTER_SECTION}`;
+    // As an additional source, the old data would undo a restore.
+    const source =
+      swap.recovery.usedOldData && kept
+        ? ` --data-dir ${paths.dataDir}, and with ${kept} in place of this directory as a source`
+        : '';
+    const reason = `this member was recovered with another peer URL, ${stored.join()}. Run etcdutl recover again with --initial-advertise-peer-urls ${movedTo.join()}${source}. ${SECOND_CLUSTER_SECTION}`;
     return host.timers.after(0, () => done(reason));
   }
-  const oldUrls = clusterUrlsOf(storedPredecessors(backend));
+  const predecessors = storedPredecessors(backend);
+  const oldUrls = clusterUrlsOf(predecessors);
   const isSuccessor = oldUrls.some((url) => hasAddress(stored, url));
   if (!isSuccessor && !(isJustRestored(opened) && members.length === 1)) return undefined;
   const urls = movedTo ?? stored;
@@ -66,12 +71,15 @@ export function guardFirstStart(
   const otherUrls = listed.filter((url) => !isOwn(url));
   const source = recoverySourceOf(backend);
   const revision = opened.records.index.newestMain;
-  const restored = { term: 1, index: replay.lastIndex, revision, clusterId: '' };
+  const raisedBy = raiseIn(revision, source);
+  const restored = { term: 1, index: replay.lastIndex, revision, raisedBy, clusterId: '' };
   const position = source?.startRevision === replay.lastIndex ? source : restored;
   // Restores with the default flags all have one member ID, so each would take the others for itself.
   const id = BigInt(crc32c(0, utf8([replay.nodeId, urls].join())));
   const kind = isSuccessor ? 'recovered' : 'restored';
-  const own: LoneRestore = { kind, id, position, urls, isMoved: movedTo !== undefined, otherUrls };
+  const isMoved = movedTo !== undefined;
+  const oldIds = predecessors.map((one) => one.id);
+  const own: LoneRestore = { kind, id, position, urls, isMoved, otherUrls, oldIds };
   let pending: Question = host.timers.after(DIALS_AWAITED_MS, () => {
     const asked = new Set([...otherUrls, ...dialingUrls]);
     const others = [...asked].map((url) => ({ id: 0n, peerUrls: [url] }));

@@ -13,9 +13,16 @@ export interface SwapRecord {
   readonly movesTo: string;
   /** As the command was given it. */
   readonly walDir: string;
-  /** The CRC of the arguments, and whether the source had lost data. */
-  readonly recovery?: { readonly argumentsCrc: number; readonly hasLoss: boolean };
+  readonly recovery?: InPlaceRecovery;
   readonly join?: PreparedJoin;
+}
+
+interface InPlaceRecovery {
+  readonly argumentsCrc: number;
+  /** Whether the source had lost data. */
+  readonly hasLoss: boolean;
+  /** Whether the old files were a source. Releases up to 1.0.0 omit it. */
+  readonly usedOldData?: boolean;
 }
 
 /** The cluster as it was when the learner was added. IDs are hexadecimal. */

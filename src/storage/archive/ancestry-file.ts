@@ -19,13 +19,13 @@ export interface AncestryRecord {
   readonly source?: { readonly timelineId: string; readonly tip: Point } | undefined;
 }
 
-/** The ID of the cluster from whose archive this member was restored; empty if there is none. */
-export function readOrigin(disk: Disk, memberDir: string): string {
-  return readSmallFile(disk, `${memberDir}/${ORIGIN_FILE}`).trim();
+/** The IDs of the earlier clusters whose archive this member may upload to. */
+export function readOrigins(disk: Disk, memberDir: string): string[] {
+  return readSmallFile(disk, `${memberDir}/${ORIGIN_FILE}`).match(/\S+/g) ?? [];
 }
 
-export function writeOrigin(disk: Disk, memberDir: string, clusterId: string): void {
-  replaceFile(disk, memberDir, ORIGIN_FILE, `${clusterId}\n`);
+export function writeOrigins(disk: Disk, memberDir: string, clusterIds: readonly string[]): void {
+  replaceFile(disk, memberDir, ORIGIN_FILE, `${clusterIds.join('\n')}\n`);
 }
 
 function readSmallFile(disk: Disk, path: string): string {

@@ -36,11 +36,11 @@ const DAMAGE_LINES_MAX = 10;
 const BACKUP_ADVICE = {
   continues: 'The backup continues in the same archive, as a new timeline.',
   competes:
-    'If the members have a --backup-url, they add a timeline to it. That archive was not a source, so a restore needs --timeline until you release the earlier ones with etcdutl backup release.',
+    'If the members have a --backup-url that accepted the replaced cluster, they add a timeline to it. That archive was not a source, so a restore needs --timeline until you release the earlier ones with etcdutl backup release. If it rejected that cluster, give them a new one.',
   'no-archive':
-    'If the members have a --backup-url, give them a new one: the old archive was not a source, and accepts no uploads from this cluster.',
+    'If the members have a --backup-url, give them a new one: the old archive was not a source, and accepts no uploads from this cluster. To continue it, recover with its URL as a source and --continue-backup.',
   clone:
-    'Give the members a new --backup-url. No source lists a member with this peer URL, so this cluster may be a clone, and the old archive accepts no uploads from it.',
+    'Give the members a new --backup-url. No source lists a member with this peer URL, so this cluster may be a clone, and the old archive accepts no uploads from it. If it is not a clone, you can instead repeat this command with --in-place --continue-backup before step 1.',
 };
 
 export function sourceLines(source: AnySource): string[] {
@@ -135,7 +135,7 @@ function startStep({ name, peerUrls }: MemberRecord, { dataDir, walDir }: Place)
 const CLONE =
   'No old member had this peer URL, so this member stops none of them. Unless it is a clone, keep them stopped: a majority of them would serve the old data.';
 const SUCCESSOR =
-  'Keep the old members stopped. One that reaches this member exits, unless this member runs Go etcd.';
+  'Keep the old members stopped. Those of a cluster that had this peer URL exit when they reach this member, unless it runs Go etcd. Those from before a recovery at a new peer URL do not.';
 
 const ALARMS =
   "The old cluster's alarms may still be active. After step 1, run etcdctl alarm list and etcdctl alarm disarm.";

@@ -11,6 +11,7 @@ import { type Predecessor, succeededAt } from '../../../cluster/predecessors.js'
 import { storeRecoverySource } from '../../../cluster/restore-source.js';
 import type { Host } from '../../../host/host.js';
 import { BackupError } from '../../../host/object-store.js';
+import type { History } from '../../../restore/history.js';
 import { predecessorsOf } from '../../../restore/in-place/stored-member.js';
 import { recordOrigin } from '../../../restore/origin.js';
 import { type Plan, planRecovery } from '../../../restore/recover/ranking.js';
@@ -24,7 +25,7 @@ import { sampleAll } from '../../../restore/recover/source.js';
 import type { DirectorySurvey } from '../../../restore/salvage/directory-survey.js';
 import type { Succession } from '../../../server/snapshots/snapshot-restoration.js';
 import { type Opened, revisionOf } from '../../../server/state/open-database.js';
-import { readOrigin, writeOrigin } from '../../../storage/archive/ancestry-file.js';
+import { readAncestry, readOrigins, writeOrigins } from '../../../storage/archive/ancestry-file.js';
 import { checkVerdict } from '../../../storage/verdict-file.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
 import { requireFormat } from '../../keys/key-text.js';
@@ -86,10 +87,14 @@ function undecided(reason: string): Failure {
   return failure(`cannot choose a source: ${reason}. Nothing was written; pass only one source`);
 }
 
-/** A recovered member that has never started is still in term 1, so the archive knows only its origin. */
-function archivedClusterId({ host, paths, log }: DirectorySurvey): string | undefined {
-  const origin = log.termAt(log.lastIndex) === 1 ? readOrigin(host.disk, paths.memberDir) : '';
-  return origin || (log.clusterId === undefined ? undefined : hex(log.clusterId));
+/** The cluster IDs by which an archive may know this member's history. */
+function archivedClusterIds({ host, paths, log }: DirectorySurvey): string[] {
+  const own = log.clusterId === undefined ? [] : [hex(log.clusterId)];
+  const origins = readOrigins(host.disk, paths.memberDir);
+  // A recovered member that has never started is still in term 1.
+  if (origins.length > 0 && log.termAt(log.lastIndex) === 1) return origins;
+  const hasOwnTimeline = Object.keys(readAncestry(host.disk, paths.memberDir).found).length > 0;
+  return hasOwnTimeline ? own : [...new Set([...own, ...origins])];
 }
 
 class Recovery {
@@ -147,11 +152,11 @@ class Recovery {
       const places = { ...swap.staged, walInMember: undefined };
       const cluster = await this.write(await this.plan(), founding, places, old);
       target.requireSpace(0);
-      const record = swap.commit({ recovery: { argumentsCrc, hasLoss: this.hasLoss } }, () =>
-        this.close(),
-      );
+      const usedOldData = this.reader.includesTarget();
+      const recovery = { argumentsCrc, hasLoss: this.hasLoss, usedOldData };
+      const record = swap.commit({ recovery }, () => this.close());
       const kept = target.keptLines(record);
-      if (kept.length > 0 && !this.reader.includesTarget())
+      if (kept.length > 0 && !usedOldData)
         kept.push('That data was not a source, so it may have writes that the new cluster lacks.');
       this.print(startLines(cluster, { ...paths, kept }));
     } catch (error) {
@@ -175,8 +180,11 @@ class Recovery {
     const kept = swap.keptDirectories(record).join();
     if (record.recovery.argumentsCrc !== argumentsCrc) {
       if (kept === '') return false;
+      const sources = record.recovery.usedOldData
+        ? `its old data as the source: ${kept}`
+        : `the same sources as before. The data that it replaced is in ${kept}`;
       throw failure(
-        `${state}. To recover it again, pass --data-dir ${paths.dataDir}, and its old data as the source: ${kept}`,
+        `${state}. To recover it again, pass --data-dir ${paths.dataDir}, and ${sources}`,
       );
     }
     this.hasLoss = record.recovery.hasLoss;
@@ -234,9 +242,9 @@ class Recovery {
     await restored(host, silentLogger, options, async (_host, memberDir) => {
       const { predecessors = [] } = await this.build(plans, join(memberDir, 'snap', 'db'));
       listed.push(...predecessors);
-      const ownId = old && isSuccessorOf(replaced) ? archivedClusterId(old) : undefined;
+      const ownIds = old && isSuccessorOf(replaced) ? archivedClusterIds(old) : [];
       const isListed = isSuccessorOf(listed) || this.call.flags.boolean('continue-backup');
-      backup = this.linkArchive(memberDir, isListed, ownId);
+      backup = this.linkArchive(memberDir, isListed, ownIds);
       this.progress.report('writing the new cluster');
     });
     const isClone = !isSuccessorOf([...listed, ...replaced]);
@@ -280,22 +288,23 @@ class Recovery {
 
   /**
    * A successor takes the address of an old member. A clone cannot, because that member still has it.
-   * `ownId` is the archived cluster ID of the member whose directory and address it takes.
+   * `ownIds` are the archived cluster IDs of the member whose directory and address it takes.
    */
   private linkArchive(
     memberDir: string,
     isListed: boolean,
-    ownId: string | undefined,
+    ownIds: readonly string[],
   ): NewCluster['backup'] {
     const { disk } = this.host;
     const archive = this.sources.find((source) => source.kind === 'archive');
-    if (archive !== undefined && (isListed || archive.clusterId === ownId)) {
+    const isOwn = ({ timeline }: History): boolean => ownIds.includes(timeline.clusterId);
+    if (archive !== undefined && (isListed || archive.histories.some(isOwn))) {
       recordOrigin(disk, memberDir, archive.histories, archive.range);
       return 'continues';
     }
-    if (ownId === undefined) return archive === undefined ? 'no-archive' : 'clone';
-    writeOrigin(disk, memberDir, ownId);
-    return 'competes';
+    if (ownIds.length > 0) writeOrigins(disk, memberDir, ownIds);
+    if (archive !== undefined) return 'clone';
+    return ownIds.length > 0 ? 'competes' : 'no-archive';
   }
 
   private print(lines: readonly string[]): void {
