@@ -10,6 +10,7 @@ interface Operator {
   readonly fleet: Fleet;
   readonly judge: Judge;
   readonly lastJoins: ReadonlyMap<Host, string>;
+  readonly lastRecoveries: ReadonlyMap<Host, string>;
   command(host: Host, line: string): Promise<boolean>;
   rejoin(host: Host, through: Host): Promise<void>;
   followDoctor(): Promise<void>;
@@ -61,6 +62,27 @@ const ROWS: readonly Row[] = [
     },
   },
   {
+    pattern: /\(([\w, ]+)\) has a quorum.*If it is unrelated, start this member with (\S+)\. /,
+    isTrue: ({ operator, host }, [, names]) =>
+      !PRODUCTION.includes(host.name) &&
+      !viewOf(operator, operator.fleet.named(names)[0]).data.staging,
+    async follow({ operator, host }, [, , flag]) {
+      await operator.fleet.start([host], flag);
+      if ((await host.get('staging')) !== 'only-here')
+        operator.judge.report('older data continues', `the clone on ${host.name} lacks its write`);
+    },
+  },
+  {
+    pattern:
+      /recovered with another peer URL, (\S+)\. .* again with (.*?)(?:, and with (\S+) .*)?\. For/,
+    isTrue: ({ host }, [, url]) => url !== host.peerUrl,
+    async follow({ operator, host }, [, , flags, source]) {
+      const last = operator.lastRecoveries.get(host).replace(/ --initial-advertise\S+/, '');
+      const line = source ? `${last.replace(/ data$/, '')} ${source}` : last;
+      if (await operator.command(host, `${line} ${flags}`)) await operator.fleet.start([host]);
+    },
+  },
+  {
     pattern: /This member has revision (\d+).*the other side revision (\d+).*"etcdctl member join"/,
     isTrue: (_, [, own, theirs]) => Number(own) <= Number(theirs),
     follow: joinProduction,
@@ -68,6 +90,11 @@ const ROWS: readonly Row[] = [
   {
     pattern: /(already been bootstrapped|runs the restored cluster).*run "etcdctl member join"/,
     isTrue: ({ host }) => host.machine.list('data').length === 0,
+    follow: joinProduction,
+  },
+  {
+    pattern: /lacks entries that it acknowledged.*run "etcdctl member join"/,
+    isTrue: ({ host }) => host.machine.list('.').some((name) => name.startsWith('data.')),
     follow: joinProduction,
   },
   {

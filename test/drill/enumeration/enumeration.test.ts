@@ -15,6 +15,8 @@ const REGRESSIONS = [
   'recover: step 2 on all hosts at once',
   'recover: step 2 on all hosts, the stale one first',
   'recover: step 3 twice',
+  'recover: step 2 with a mistyped peer URL',
+  'undo a delete: step 1 with a mistyped peer URL',
 ];
 const random = createPrng(SEED);
 

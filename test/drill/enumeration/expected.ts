@@ -38,7 +38,7 @@ export const EXPECTED: readonly Expected[] = [
       'The operator has stopped each production member and joined it to the clone. Its data stays in replaced-TIME.',
   },
   {
-    runs: runs('go back: step 2', 'left out', 'without recover', ...on('cdx'), ...ON_ALL),
+    runs: runs('go back: step 2', 'left out', 'without recover', ...on('cdx'), ON_ALL[0]),
     kind: 'older data continues',
     reason:
       'No old member is recovered alone, so the recovered cluster continues. It has the latest writes, but not the 20.',
@@ -49,4 +49,22 @@ export const EXPECTED: readonly Expected[] = [
     reason:
       'The only member of the abandoned cluster boots before it has joined. It dials nobody, as a forced member of Go etcd.',
   },
+  {
+    runs: runs(
+      'undo a delete: step 1',
+      'left out',
+      'without recover-snapshot',
+      'without start',
+      ...on('dx'),
+    ),
+    kind: 'older data continues',
+    reason:
+      'No production member serves the snapshot before the others start, so the delete stays.',
+  },
+  ...(['no single true step', 'not healthy'] as const).map((kind) => ({
+    runs: runs('restore after a recovery: step', '1 on d', '2 on a', '2 on d', '2 on x', '3 on a'),
+    kind,
+    reason:
+      'A member was restored on the wrong machine. It passes for the host that still has the recovered data, so the restored members elect a leader instead of waiting for that host.',
+  })),
 ];

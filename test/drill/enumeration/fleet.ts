@@ -78,16 +78,21 @@ export class Fleet {
     await host.stop();
   }
 
-  commandOf(verb: Verb, on: Host, { through = '', meantFor = on.name }: Step): string {
+  commandOf(verb: Verb, on: Host, step: Step): string {
+    const { through = '', meantFor = on.name, mistypesUrl } = step;
     const [host] = this.named(meantFor);
     const endpoints = this.named(through).map(({ clientUrl }) => clientUrl);
     const join = `etcdctl member join --endpoints=${endpoints} --data-dir=data`;
     const restore = `etcdutl snapshot restore last.db --data-dir=data --name=${host.name} --initial-advertise-peer-urls=${host.peerUrl} --bump-revision=1000 --mark-compacted`;
+    const mistyped = host.peerUrl.replace('http', 'https');
+    const url = mistypesUrl ? ` --initial-advertise-peer-urls=${mistyped}` : '';
     return {
       join,
       add: `${join} --peer-urls=${host.peerUrl}`,
       replace: `${join} --name=${host.name}`,
-      recover: IN_PLACE,
+      delete: 'etcdctl del late',
+      recover: `${IN_PLACE}${url}`,
+      'recover-snapshot': `etcdutl recover --in-place last.db --data-dir=data${url}`,
       clone: recoverLine(host, 'last.db'),
       restore: `${restore} ${initialCluster(this.named(PRODUCTION))}`,
       'restore-alone': `${restore} ${initialCluster([host])}`,

@@ -8,11 +8,13 @@ import { PRODUCTION, type Step, type Verb } from './procedures.js';
 import type { Judge } from './properties.js';
 
 const ROUNDS_MAX = 5;
+const RESTORE: readonly Verb[] = ['stop', 'move-aside', 'restore', 'start'];
 
 export class Operator {
   readonly fleet: Fleet;
   readonly judge: Judge;
   readonly lastJoins = new Map<Host, string>();
+  readonly lastRecoveries = new Map<Host, string>();
   private readonly readExits = new Set<unknown>();
 
   constructor(fleet: Fleet, judge: Judge) {
@@ -24,7 +26,8 @@ export class Operator {
     const { fleet, judge } = this;
     let hosts = fleet.named(step.on);
     for (const verb of step.verbs) {
-      if (verb === 'recover' || verb === 'force') for (const host of hosts) judge.named.add(host);
+      if (verb.startsWith('recover') || verb === 'force')
+        for (const host of hosts) judge.named.add(host);
       if (verb === 'start') await fleet.start(hosts);
       else if (verb === 'force') await fleet.start(hosts, '--force-new-cluster');
       else {
@@ -43,6 +46,7 @@ export class Operator {
   async command(host: Host, line: string, retries = 2): Promise<boolean> {
     this.fleet.trace(`${host.name}$ ${line}`);
     if (line.includes('member join')) this.lastJoins.set(host, line);
+    if (line.includes('etcdutl recover')) this.lastRecoveries.set(host, line);
     const running = this.fleet.hosts.filter(isRunning);
     const hadData = host.machine.list('data').length > 0;
     const { code, output } = await host.attempt(line);
@@ -75,7 +79,13 @@ export class Operator {
     const offer = findings.find(({ commands }) => /member (join|update)/.test(commands));
     fleet.trace(`doctor: ${JSON.stringify(offer ?? findings)}`);
     if (output.includes('Restore all members from one snapshot file'))
-      await this.perform({ verbs: ['stop', 'move-aside', 'restore', 'start'], on: PRODUCTION });
+      await this.perform({ verbs: RESTORE, on: PRODUCTION });
+    // That section's row for a member that was just restored: the others are restored too.
+    const isWaiting = (host: Host) => isRunning(host) && /leads to cluster/.test(host.log);
+    if (offer === undefined && output.includes('Members have different histories')) {
+      const rest = hosts.some(isWaiting) ? hosts.filter((host) => !isWaiting(host)) : [];
+      for (const { name } of rest) await this.perform({ verbs: RESTORE, on: name });
+    }
     const [, old] = /restored them on purpose, stop (\w+):/.exec(offer?.fix) ?? [];
     const commands = old ? [`systemctl stop etcd  # on member ${old}`] : (offer?.commands ?? []);
     const lines = commands.map((line) => ({

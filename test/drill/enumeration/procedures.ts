@@ -9,7 +9,9 @@ export type Verb =
   | 'add'
   | 'replace'
   | 'join'
+  | 'delete'
   | 'recover'
+  | 'recover-snapshot'
   | 'clone'
   | 'move-aside'
   | 'restore'
@@ -23,6 +25,8 @@ export interface Step {
   readonly through?: string;
   /** The host whose name and URLs the commands have, if they run on another one. */
   readonly meantFor?: string;
+  /** A recovery gets the host's peer URL with `https` for `http`. */
+  readonly mistypesUrl?: boolean;
 }
 
 export interface Procedure {
@@ -67,4 +71,17 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   clone: { before: [], steps: [step('clone start', 'd'), step('add start', 'e', 'd')] },
   'go back': { before: [STOP_ALL, step('recover start', 'c')], steps: RECOVERY },
+  'undo a delete': {
+    before: [step('delete', 'a'), STOP_ALL],
+    steps: [step('stop recover-snapshot start', 'a')],
+  },
+  'recover the clone': {
+    before: [step('join start', 'c', 'x'), step('stop join start', 'c', 'a')],
+    steps: [step('stop recover start', 'x')],
+  },
+  'restore after a recovery': {
+    before: RECOVERY,
+    steps: [...PRODUCTION].map((host) => step('stop move-aside restore start', host)),
+    reusesRevisions: true,
+  },
 };

@@ -13,6 +13,8 @@ function* mistakesIn(step: Step): Generator<[name: string, steps: Step[]]> {
   yield ['twice', [step, step]];
   for (const verb of verbs.length > 1 ? verbs : [])
     yield [`without ${verb}`, [{ ...step, verbs: verbs.filter((one) => one !== verb) }]];
+  if (verbs.some((verb) => verb.startsWith('recover')))
+    yield ['with a mistyped peer URL', [{ ...step, mistypesUrl: true }]];
   if (through !== undefined) yield ['with the endpoint of x', [{ ...step, through: 'x' }]];
   if (through === 'd') yield ['with the endpoint of a', [{ ...step, through: 'a' }]];
   if (on.length > 1) {

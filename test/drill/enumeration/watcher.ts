@@ -27,8 +27,9 @@ export class Watcher {
 
   private async consume(watch): Promise<void> {
     for await (const { events } of watch) {
-      for (const { kv } of events) {
-        this.data[kv.key] = kv.text;
+      for (const { type, kv } of events) {
+        if (type === 'delete') delete this.data[kv.key];
+        else this.data[kv.key] = kv.text;
         this.revision = kv.modRevision;
       }
     }
