@@ -281,3 +281,11 @@ test('a lone restore of a recovered cluster does not count its raise', () => {
     /revision 3, raised to 7, .*To keep it/,
   );
 });
+
+test('the refusal beside a quorum that may be unrelated names the override', () => {
+  const peer = { ...QUORUM, ...reportingPeer('2 4', standingOf('', { revision: 3 })) };
+  assert.match(
+    start({ 2: peer }).world.result(),
+    /If it is unrelated, start this member with --restore-check=false\. For other cases, see/,
+  );
+});
