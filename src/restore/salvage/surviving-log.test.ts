@@ -216,6 +216,35 @@ for (const [title, segments, expected] of [
     '1 up to 3; from empty; commit 1',
   ],
   [
+    'an interrupted snapshot, and entries that stay below it',
+    one(segmentOf([...run(1, 3), { commit: 1 }, { snapshot: 9, term: 2 }, ...run(4, 5)])),
+    '1,2,3,4,5 up to 5; from empty; commit 1',
+  ],
+  [
+    'an interrupted snapshot, and entries from its index on',
+    one(segmentOf([...run(1, 3), { commit: 1 }, { snapshot: 4 }, ...run(4, 5), { commit: 5 }])),
+    '1,2,3,4,5 up to 5; from empty; commit 5',
+  ],
+  [
+    'an interrupted snapshot, and a later commit of the entries before it',
+    one(segmentOf([...run(1, 3), { commit: 1 }, { snapshot: 9, term: 2 }, { commit: 2 }])),
+    '1,2 up to 9; from empty; commit 2',
+  ],
+  [
+    'an installed snapshot, and an interrupted one',
+    one(
+      segmentOf([
+        ...run(1, 3),
+        { commit: 1 },
+        { snapshot: 5, term: 2 },
+        { commit: 5 },
+        { snapshot: 9, term: 3 },
+        entry(6, 2),
+      ]),
+    ),
+    '1,6.2 up to 6; from empty; commit 5',
+  ],
+  [
     'a snapshot before the first entry',
     one(segmentOf([...run(5, 6), { snapshot: 4, term: 2 }])),
     '5,6 up to 6',

@@ -2,6 +2,8 @@
 //
 // An entry overrides those from its index on. Lost records may have done the same, so uncommitted entries
 // before damage are dropped if the term has changed after it.
+//
+// A received snapshot overrides the uncommitted entries before it, unless the next entry voids its record.
 
 import { silentLogger } from '../../base/log.js';
 import type { Disk, DiskFile } from '../../host/host.js';
@@ -17,6 +19,7 @@ import {
 } from '../../storage/wal/wal-record.js';
 import { judgeTail } from '../../storage/wal/wal-repair.js';
 import { hex16, listSegments, type SegmentName } from '../../storage/wal/wal-segments.js';
+import { voidsSnapshot } from '../../storage/wal/wal-start.js';
 import { type Entry, EntryType } from '../../wire/gen/raftpb.js';
 import { crc32c } from '../../base/crc32c.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
@@ -38,6 +41,13 @@ interface Place {
   readonly crc: number;
 }
 
+interface ReceivedSnapshot {
+  readonly index: number;
+  readonly term: number;
+  /** The last entry before the record that is known to be committed. */
+  commit: number;
+}
+
 export class SurvivingLog {
   readonly damage: Damage[] = [];
   memberId: bigint | undefined;
@@ -52,6 +62,8 @@ export class SurvivingLog {
   private readonly disk: Disk;
   private readonly places: Place[] = [];
   private snapshotTerm = 0;
+  /** Those that no entry has followed yet. */
+  private received: ReceivedSnapshot[] = [];
   private isAfterDamage = false;
   private isInBootstrap = true;
   private buffer = new Uint8Array(0);
@@ -72,11 +84,13 @@ export class SurvivingLog {
         file.close();
       }
     }
+    this.installReceived();
     this.buffer = new Uint8Array(0);
   }
 
   get lastIndex(): number {
-    return Math.max(this.places.at(-1)?.index ?? 0, this.snapshotIndex);
+    const received = this.received.map(({ index }) => index);
+    return Math.max(this.places.at(-1)?.index ?? 0, this.snapshotIndex, ...received);
   }
 
   termAt(index: number): number | undefined {
@@ -186,6 +200,9 @@ export class SurvivingLog {
     if (type === RecordType.state) {
       const state = parseState(data);
       this.commit = Math.max(this.commit, state?.commit ?? 0);
+      for (const snapshot of this.received) {
+        if (this.commit < snapshot.index) snapshot.commit = this.commit;
+      }
       return state !== undefined;
     }
     if (type === RecordType.snapshot) return this.takeSnapshot(data);
@@ -204,13 +221,28 @@ export class SurvivingLog {
     this.isInBootstrap = false;
     const own = this.places.at(this.seek(snapshot.index));
     const isReceived = !own || (own.index === snapshot.index && own.term !== snapshot.term);
-    if (isReceived) this.dropFrom(this.commit + 1);
-    this.snapshotIndex = Math.max(this.snapshotIndex, snapshot.index);
-    this.snapshotTerm = Math.max(this.snapshotTerm, snapshot.term);
+    const { index, term } = snapshot;
+    if (isReceived) this.received.push({ index, term, commit: this.commit });
+    else this.noteSnapshot(snapshot);
     return true;
   }
 
+  private noteSnapshot({ index, term }: { index: number; term: number }): void {
+    this.snapshotIndex = Math.max(this.snapshotIndex, index);
+    this.snapshotTerm = Math.max(this.snapshotTerm, term);
+  }
+
+  private installReceived(next?: Place): void {
+    for (const snapshot of this.received) {
+      if (next !== undefined && voidsSnapshot(next, snapshot)) continue;
+      this.dropFrom(snapshot.commit + 1);
+      this.noteSnapshot(snapshot);
+    }
+    this.received = [];
+  }
+
   private add(place: Place): void {
+    this.installReceived(place);
     const last = this.places.at(-1);
     if (this.isAfterDamage && place.term !== last?.term) this.dropFrom(this.commit + 1);
     this.dropFrom(place.index);

@@ -76,8 +76,13 @@ export function findStart(disk: Disk, query: StartQuery): WalStart | WalError {
   return startAt(wanted ? chosen : highest(records, commit ?? 0), records, query);
 }
 
-function isIntact({ index, lowestLaterIndex }: SnapshotRecord): boolean {
-  return lowestLaterIndex > index;
+/** Whether an entry shows that the snapshot of an earlier record was never installed. */
+export function voidsSnapshot(entry: { index: number }, snapshot: Position): boolean {
+  return entry.index <= snapshot.index;
+}
+
+function isIntact(record: SnapshotRecord): boolean {
+  return !voidsSnapshot({ index: record.lowestLaterIndex }, record);
 }
 
 /** `records` are newest first, and the newest of equal ones wins. */
