@@ -34,6 +34,20 @@ test('an upgrade from the previous release and a rollback keep the rules', {
   assert.equal(counts.get('procedure: roll-back'), 1);
 });
 
+test('the replay with the previous release makes the same mistake', {
+  skip: requireTool('the git history', previousRelease() !== undefined),
+}, async () => {
+  const steps = [{ procedure: 'salvage', mistake: 'twice', seed: 1 }] as const;
+  const plan: Plan = { seed: 1, size: 3, options: [], steps };
+  const joinsOf = async (options) => {
+    const { transcript } = await runPlan(await virtualSite(plan.seed), plan, options);
+    return transcript.flatMap((line) => /^\w+\$ etcdctl member join|--join/.exec(line) ?? []);
+  };
+  const ours = await joinsOf({});
+  assert.ok(ours.length >= 2);
+  assert.deepEqual(await joinsOf({ reference: 'previous' }), ours);
+});
+
 test('a replica stays with a voter of the previous release beside a copy of that voter', {
   skip: requireTool('the git history', previousRelease() !== undefined),
 }, async () => {

@@ -41,7 +41,9 @@ export function launch(world: World, invocation: Invocation): Process {
 
 function releaseOf({ options }: World, { program, args, release }: Invocation): Release {
   if (release !== undefined && release !== 'current') return release;
-  if (program === 'etcdctl') return 'current';
+  const writesDirectory = args[0] === 'member' && args[1] === 'join';
+  if (program === 'etcdctl')
+    return writesDirectory && options.reference === 'previous' ? 'previous' : 'current';
   if (options.reference !== undefined && args.includes('--in-place'))
     throw new NotPortable('--in-place');
   if (options.reference === 'go') {

@@ -112,9 +112,9 @@ export function joinCommand(world: World, host: Host, printed?: readonly string[
   return { kind: 'join', host, args, onSuccess };
 }
 
-/** Another release takes the steps of its own manual. */
+/** A replay takes the same steps where it can, because a mistake picks its step by position. */
 export function rejoin(world: World, host: Host, how: Partial<Start> = {}): Action[] {
-  if (host.release === 'current' && world.options.reference === undefined)
+  if (host.release === 'current' && world.options.reference !== 'go')
     return [joinCommand(world, host), start(host, how)];
   return [
     moveAside(host),
