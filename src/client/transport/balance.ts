@@ -12,7 +12,7 @@ import {
   CLIENT_CONNECT_PAUSE_MS,
   CLIENT_CONNECT_PAUSE_MS_MAX,
 } from '../../base/limits.js';
-import type { Host, NetworkError, TimerHandle } from '../../host/host.js';
+import type { Address, Host, NetworkError, TimerHandle } from '../../host/host.js';
 import type { WheelItem } from '../../rpc/deadline-wheel.js';
 import { ChannelShared, GrpcChannel, type GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import type { Keepalive } from '../../rpc/grpc/http2-socket.js';
@@ -62,6 +62,8 @@ export class Balance {
   private isClosed = false;
   /** In the order in which they came. */
   private readonly waiting = new Set<Waiting>();
+  /** The streams that their owners reopen: how to end each, and its endpoint. */
+  readonly movable = new Map<() => void, Address>();
   /** Why the last connection failed, for people. */
   lastError: Error | undefined = undefined;
   /** Whether any endpoint has ever responded. */
@@ -144,7 +146,7 @@ export class Balance {
     this.shared.callWheel.remove(waiting);
   }
 
-  /** Endpoints that stay keep their connection; calls that run on the others may finish. */
+  /** Endpoints that stay keep their connection. On the others, calls may finish, and `movable` streams end. */
   setEndpoints(endpoints: readonly Endpoint[]): void {
     const before = this.links;
     this.links = endpoints.map(
@@ -154,6 +156,19 @@ export class Balance {
     for (const link of before) if (!this.links.includes(link)) link.retire();
     this.retired = [...this.retired, ...before].filter((link) => link.isRetiring());
     if (this.hasBegun) this.begin();
+    this.moveStreams();
+  }
+
+  /**
+   * A removed endpoint may belong to another cluster, on which a watch or a lease would stay for ever.
+   * Its streams continue until an endpoint is ready for them, because the new ones may be unreachable.
+   */
+  private moveStreams(): void {
+    const removed = new Set(this.retired.map(({ endpoint }) => endpoint.address));
+    if (removed.size === 0 || !this.links.some((link) => link.ready())) return;
+    for (const [move, address] of [...this.movable]) {
+      if (removed.has(address)) move();
+    }
   }
 
   close(): void {
@@ -178,6 +193,7 @@ export class Balance {
 
   /** A channel has become ready: everybody who waits may go. */
   onReady(): void {
+    this.moveStreams();
     for (const waiting of [...this.waiting]) {
       const channel = this.pick();
       if (channel === undefined) return;

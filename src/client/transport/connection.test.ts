@@ -265,6 +265,30 @@ test('endpoints that are taken out finish what they have', () => {
   assert.deepEqual([codes, world.grpc.connectionsCount()], [[Code.ok, Code.canceled], 0]);
 });
 
+test('a stream that its owner reopens leaves a removed endpoint once another is connected', () => {
+  const world = new ClientWorld();
+  const [first, second] = [world.endpointText(), world.openSecondPort()];
+  world.methods.unary(WRITE.path, () => undefined);
+  const ends: string[] = [];
+  const open = (name: string, options) =>
+    world.connection.stream(WRITE.path, options, {
+      onMessage: () => undefined,
+      onStatus: ({ code }) => void ends.push(`${name} ${code}`),
+    });
+  const use = (...texts: string[]): string[] => {
+    world.connection.setEndpoints(texts.map((text) => parseEndpoint(text, undefined)));
+    world.time.advance(1000);
+    return ends.splice(0);
+  };
+  open('snapshot', {});
+  open('watch', { tried: new Set() });
+  assert.deepEqual([use(first), use(first, second)], [[], []]);
+  assert.deepEqual(use(second), [`watch ${Code.unavailable}`]);
+  open('renewal', { tried: new Set() });
+  assert.deepEqual(use('127.0.0.1:1'), []);
+  assert.deepEqual(use(first), [`renewal ${Code.unavailable}`]);
+});
+
 test('a stream without a connection fails in time, if it was asked to', () => {
   const world = new ClientWorld({ endpoints: ['127.0.0.1:1'] });
   const ends: string[] = [];

@@ -66,7 +66,7 @@ export class LaterStream implements ClientStream {
   private open(channel: GrpcChannel, deadlineUs: number): void {
     const options = this.access.optionsFor(this.options, deadlineUs, false);
     this.sentWith = this.access.credentials.metadata;
-    const { health } = this.access.balance;
+    const { health, movable } = this.access.balance;
     let isMoved = false;
     const move = (): void => {
       isMoved = true;
@@ -74,6 +74,8 @@ export class LaterStream implements ClientStream {
     };
     const { failsFast = false } = this.options;
     if (failsFast) this.monitored = health.monitor(channel.address, 'stream', move);
+    // Only an owner that reopens its stream passes the endpoints that it has tried.
+    if (this.options.tried !== undefined) movable.set(move, channel.address);
     const stream = channel.stream(this.path, options, {
       onMessage: (message) => {
         if (this.retriesLeft > 0) this.stopRetrying();
@@ -81,6 +83,7 @@ export class LaterStream implements ClientStream {
       },
       onDrain: () => this.events.onDrain?.(),
       onStatus: (status) => {
+        movable.delete(move);
         this.release(status);
         this.onStatus(isMoved ? UNHEALTHY : status);
       },

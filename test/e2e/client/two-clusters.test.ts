@@ -39,3 +39,39 @@ for (const account of [undefined, { user: 'root', password: 'secret' }]) {
     for (let i = 0; i < 10; i++) assert.equal((await client.kv.get('key')).text, 'successor');
   });
 }
+
+test('locks, caches and watches follow setEndpoints to another cluster', async (t) => {
+  const [old, next] = [await startEtcd(), await startEtcd()];
+  t.after(() => Promise.all([old.stop(), next.stop()]));
+  await old.client.kv.put('config/key', 'old');
+  for (let i = 0; i < 5; i++) await next.client.kv.put('config/key', 'next');
+  const client = openClient(t, { endpoints: old.endpoints });
+  const lock = await client.lock('lock');
+  const cache = await client.cache({ prefix: 'config/' });
+  const session = await client.openSession({ ttlSeconds: 60 });
+  const changes = client.watch('config/key', { fromRevision: 1 })[Symbol.asyncIterator]();
+  await changes.next();
+
+  client.setEndpoints(next.endpoints);
+  await eventually(() => assert.ok(lock.signal.aborted && session.signal.aborted));
+  await eventually(() => assert.equal(cache.get('config/key').text, 'next'));
+  await assert.rejects(changes.next(), { reason: 'restored' });
+});
+
+test('locks and watches survive setEndpoints within a cluster, and to a dead endpoint', async (t) => {
+  const cluster = await startCluster({ members: 3 });
+  t.after(() => cluster.stop());
+  const [first, second, dead] = cluster.endpoints;
+  await cluster.members[2].kill();
+  const client = openClient(t, { endpoints: first });
+  const lock = await client.lock('lock');
+  const events = client.watch('key', { fromRevision: 1 })[Symbol.asyncIterator]();
+  const writer = openClient(t, { endpoints: second });
+  for (const endpoint of [first, dead, second, first]) {
+    client.setEndpoints(endpoint);
+    await writer.kv.put('key', endpoint);
+    assert.equal((await events.next()).value.events[0].kv.text, endpoint);
+  }
+  assert.equal(lock.signal.aborted, false);
+  await lock.unlock();
+});
