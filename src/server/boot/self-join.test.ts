@@ -196,6 +196,30 @@ test("the cluster's database and learner limit are checked before any change", (
   }
 });
 
+test('member join takes the learner limit that the cluster reports', () => {
+  const command = { ...REPLACE, isCommand: true };
+  const full = { add: Errors.tooManyLearners.message };
+  assertJoins([
+    ['a place is free', '2 4ul 5ul', { ...command, reportedLimit: 3 }, 'add, start 9'],
+    ['none is', '2 4ul 5ul', { ...command, reportedLimit: 2 }, /^refuse: --max-learners=2 is/],
+    [
+      'the flag does not override it',
+      '2 4ul',
+      { ...command, reportedLimit: 1, learnersMax: 4 },
+      /^refuse: --max-learners=1 is reached/,
+    ],
+    [
+      'a member that reports none has a lower one',
+      '2 4ul',
+      { ...command, reportedLimit: 3, fails: full },
+      /^refuse: it accepts fewer learners than --max-learners=3/,
+    ],
+    ['no report', '2 4ul', command, /^refuse: .*no member reports its limit; first start.*or pass/],
+    ['no report of a started one', '2 4l', command, /^refuse: .*wait for a promotion/],
+    ['no report, and the flag', '2 4ul', { ...command, learnersMax: 2 }, 'add, start 9'],
+  ]);
+});
+
 test('member join matches a given name, and leaves the peer checks to the first start', () => {
   const command = { ...REPLACE, isCommand: true };
   const denied = { add: Errors.permissionDenied.message };
@@ -204,7 +228,12 @@ test('member join matches a given name, and leaves the peer checks to the first 
     ['no name', '4u 2 3', { ...command, name: '' }, 'add, start 9'],
     ['no peer responds', '2 3', { ...command, peers: {} }, 'add, start 9'],
     ['beside a prepared join', '2 3 4lu', command, /^refuse: .*first start the unstarted one/],
-    ['at the limit', '2 3 4l', command, /^refuse: .*raise it on all members.*"The learner limit"/],
+    [
+      'at the limit',
+      '2 3 4l',
+      { ...command, reportedLimit: 1 },
+      /^refuse: .*raise it on all members.*"The learner limit"/,
+    ],
     ['not root', '2 3', { ...command, fails: denied }, /^refuse: .*denied; it needs a user/],
   ]);
 });

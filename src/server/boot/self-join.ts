@@ -67,6 +67,8 @@ class SelfJoin {
   private hasRequestedAdd = false;
   /** The membership to which the cluster last refused to add a learner. */
   private fullMembership: string | undefined;
+  /** The member's flag. The command has none, and takes the limit that the cluster reports. */
+  private learnersMax: number;
   private lastReason = '';
   private hasWarnedOfQuota = false;
 
@@ -76,6 +78,7 @@ class SelfJoin {
     this.calls = calls;
     this.startUs = ports.host.clock.monotonicUs();
     this.done = done;
+    this.learnersMax = ports.member.learnersMax;
   }
 
   step(): void {
@@ -110,11 +113,11 @@ class SelfJoin {
 
   private decide(cluster: RunningCluster): void {
     const { members } = cluster;
-    const { member: local, startedAs } = this.ports;
+    const { member: local, startedAs, isCommand } = this.ports;
     const own = members.find((member) => this.isOwn(member));
     const conflicts = members.filter((member) => this.conflictsWith(member));
     const learners = members.filter(({ isLearner }) => isLearner).length;
-    if (learners > local.learnersMax) {
+    if (learners > local.learnersMax && !isCommand) {
       this.end(
         `it has ${learners} learners, but --max-learners is ${local.learnersMax}; ${SAME_LIMIT}`,
       );
@@ -179,8 +182,7 @@ class SelfJoin {
   }
 
   private refuseLimit(): void {
-    const { learnersMax } = this.ports.member;
-    this.end(`it accepts fewer learners than --max-learners=${learnersMax}; ${SAME_LIMIT}`);
+    this.end(`it accepts fewer learners than --max-learners=${this.learnersMax}; ${SAME_LIMIT}`);
   }
 
   private replace(members: readonly MemberRecord[], old: MemberRecord): void {
@@ -228,12 +230,14 @@ class SelfJoin {
   }
 
   private ifAdmissible(others: readonly MemberRecord[], next: () => void): void {
-    const { member } = this.ports;
+    const { isCommand } = this.ports;
     const learners = others.filter(({ isLearner }) => isLearner);
-    const check = (reported = member.learnersMax): void => {
-      const learnersMax = Math.min(member.learnersMax, reported);
+    const check = (reported?: number): void => {
+      if (isCommand) this.learnersMax = reported ?? this.learnersMax;
+      const learnersMax = Math.min(this.learnersMax, reported ?? Infinity);
       if (learners.length < learnersMax) this.ifFit(others, next);
-      else if (reported < member.learnersMax) this.refuseLimit();
+      else if (learnersMax < this.learnersMax) this.refuseLimit();
+      else if (isCommand && reported === undefined) this.retry(unknownLimitText(learners));
       else this.retry(learnerLimitText(learners, learnersMax));
     };
     const { learnerLimit } = this.calls;
@@ -344,4 +348,10 @@ function learnerLimitText(learners: readonly MemberRecord[], learnersMax: number
     ? 'first start the unstarted one'
     : 'unless a learner is about to be promoted, raise it on all members';
   return `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ${step}. For other cases, see "The learner limit" in docs/reference/MEMBERSHIP.md`;
+}
+
+function unknownLimitText(learners: readonly MemberRecord[]): string {
+  const hasUnstarted = learners.some(({ name }) => name === '');
+  const step = hasUnstarted ? 'first start the unstarted one' : 'wait for a promotion';
+  return `the cluster has the learners [${learners.map(describeMember).join(', ')}], and no member reports its limit; ${step}, or pass the members' --max-learners to this command. For other cases, see "The learner limit" in docs/reference/MEMBERSHIP.md`;
 }

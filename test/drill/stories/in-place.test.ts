@@ -180,6 +180,15 @@ story(
   },
 );
 
+story('several hosts join at once, as far as the learner limit allows', async (stage) => {
+  const [a, ...others] = stage.hosts('abcd');
+  for (const host of [a, ...others]) host.flags = '--max-learners=4';
+  await stage.bootstrap([a]);
+  await Promise.all(others.map((host) => host.run(joinLine(a, `--peer-urls=${host.peerUrl}`))));
+  await stage.start(others);
+  await assertVoters(a, 'abcd');
+});
+
 story('a voter is not removed if the learner limit would keep its successor out', async (stage) => {
   const [a, b, c, d] = stage.hosts('abcd');
   await stage.bootstrap([a, b, c]);

@@ -26,6 +26,7 @@ import { InPlaceTarget } from './in-place-target.js';
 export interface JoinedCluster extends RunningCluster {
   readonly endpoints: readonly string[];
   readonly database: DatabaseSize;
+  /** What the cluster is known to accept if no member reports its limit. */
   readonly learnersMax: number;
   readonly calls: MembershipCalls;
   readonly timeoutMs: number;

@@ -6,6 +6,7 @@ import { certsDirPath } from '../../../../host/node/tls/certs-dir-file.js';
 import type { Client } from '../../../../client/client.js';
 import { databaseSizeOf, learnerLimitOf } from '../../../../cluster/capacity.js';
 import type { RunningCluster } from '../../../../cluster/joining.js';
+import type { MemberRecord } from '../../../../cluster/member-record.js';
 import type { MembershipCall, MembershipCalls } from '../../../../server/boot/membership-calls.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { requireFormat } from '../../../keys/key-text.js';
@@ -28,13 +29,14 @@ export async function join(call: Invocation): Promise<void> {
       'It needs the endpoints of a cluster with a quorum, and a user with the root role if authentication is enabled. If its quorum needs stopped members, such as this one, start them';
     throw new Failure(ExitCode.error, `cannot join the cluster: ${reasonOf(error)}. ${advice}`);
   });
+  const learners = cluster.members.filter(({ isLearner }) => isLearner);
   const { runMemberJoin } = await import('../../../etcdutl/snapshot-commands.js');
   const failure = await runMemberJoin(call, {
     ...cluster,
     endpoints: await call.endpoints(),
     database: databaseSizeOf(await client.rpc.maintenance.status({}, { timeoutMs })),
-    learnersMax: await learnerLimit(call, cluster),
-    calls: callsOf(client),
+    learnersMax: Math.max(learners.length, flags.integer('max-learners')),
+    calls: callsOf(call, client),
     timeoutMs,
   });
   if (failure !== undefined) throw new Failure(failure.exitCode, failure.message);
@@ -59,18 +61,17 @@ async function list(
   return { clusterId: header?.clusterId ?? 0n, members };
 }
 
-/** If no member reports it, the cluster is only known to accept the learners that it has, or one. */
-async function learnerLimit(call: Invocation, { members }: RunningCluster): Promise<number> {
-  const count = members.filter(({ isLearner }) => isLearner).length;
-  const urls =
-    count === 0 ? [] : [...(await call.endpoints()), ...members.flatMap((one) => one.clientUrls)];
+async function learnerLimit(
+  call: Invocation,
+  members: readonly MemberRecord[],
+): Promise<number | undefined> {
+  const urls = [...(await call.endpoints()), ...members.flatMap(({ clientUrls }) => clientUrls)];
   const request = { target: '/metrics', timeoutMs: call.flags.durationMs('dial-timeout') };
   const responses = await Promise.all(urls.map((url) => fetchText(call, url, request)));
-  const reported = learnerLimitOf(responses.map(String));
-  return reported ?? Math.max(count, call.flags.integer('max-learners'));
+  return learnerLimitOf(responses.map(String));
 }
 
-function callsOf(client: Client): MembershipCalls {
+function callsOf(invocation: Invocation, client: Client): MembershipCalls {
   const { cluster } = client.rpc;
   const settle = <Result>(request: Promise<Result>, call: MembershipCall<Result>): void => {
     request.then(call.succeeded, (error) => call.failed(reasonOf(error)));
@@ -80,6 +81,7 @@ function callsOf(client: Client): MembershipCalls {
     addLearner: (peerUrls, call) =>
       settle(cluster.memberAdd({ peerUrls, isLearner: true }, { timeoutMs: call.timeoutMs }), call),
     remove: (id, call) => settle(cluster.memberRemove({ id }, { timeoutMs: call.timeoutMs }), call),
+    learnerLimit: (members, call) => settle(learnerLimit(invocation, members), call),
     close: () => undefined,
   };
 }
