@@ -18,6 +18,24 @@ scenario('a member advertises a wrong client URL', { voters: 3 }, async (cluster
   await cluster.assertRecovered();
 });
 
+scenario('all members advertise the same client URL', { voters: 3 }, async (cluster) => {
+  const [a, b, c] = cluster.hosts;
+  // On a member's host, its own member responds at a loopback URL. Elsewhere, none does.
+  for (const shared of [a.clientUrl, a.url('client', 'http', 1)]) {
+    const once = { 'advertise-client-urls': shared };
+    for (const host of [a, b, c]) await cluster.run(...restart(host, { once }));
+    const flags = ['--endpoints', a.clientUrl];
+    await cluster.untilHealthy(...flags);
+    await cluster.finds(
+      /info quorum: Not checked: .* Member m3 .* several members advertise/,
+      ...flags,
+    );
+    await cluster.kill(c);
+    await cluster.finds(/warning quorum: Member m3 .* is unreachable/, ...flags);
+    await cluster.start([c]);
+  }
+});
+
 scenario(
   'wrong peer URLs cut a member off, so that it lags and cannot vote',
   { voters: 3 },

@@ -69,7 +69,7 @@ export async function survey(call: Invocation): Promise<Survey> {
   );
   // A member of an earlier cluster reports no cluster ID while it waits for a quorum.
   const listed = first.filter((one) => members.some(({ id }) => hex(id) === one.id));
-  const facts = members.map((member) => factsOf(member, listed, second));
+  const facts = members.map((member) => factsOf(member, members, { first: listed, second }));
   const clients = new Map(second.flatMap(({ id, client }) => (id && client ? [[id, client]] : [])));
   const cluster = { call, clients, clusterId, members: facts };
   const reports = await Promise.all(
@@ -145,7 +145,7 @@ function isAt({ endpoint }: Probe, url: string): boolean {
 }
 
 function idAt(one: Probe, members: readonly Member[]): string | undefined {
-  const member = members.find(({ clientUrls }) => clientUrls.some((url) => isAt(one, url)));
+  const member = members.find((each) => ownUrlsOf(each, members).some((url) => isAt(one, url)));
   return one.id ?? (member && hex(member.id));
 }
 
@@ -189,7 +189,17 @@ function membersOf(probes: readonly Probe[]): readonly Member[] {
     .map((id) => newMember({ id: BigInt(`0x${id}`), isLearner: isLearner(id) }));
 }
 
-function factsOf(member: Member, first: readonly Probe[], second: readonly Probe[]): MemberFacts {
+/** The member's client URLs that no other member advertises. Under k0s, all have one loopback URL. */
+function ownUrlsOf(member: Member, members: readonly Member[]): string[] {
+  const others = members.flatMap((other) => (other === member ? [] : other.clientUrls));
+  return member.clientUrls.filter((url) => !others.includes(url));
+}
+
+function factsOf(
+  member: Member,
+  members: readonly Member[],
+  { first, second }: { readonly first: readonly Probe[]; readonly second: readonly Probe[] },
+): MemberFacts {
   const { name, isLearner, clientUrls, peerUrls } = member;
   const id = hex(member.id);
   const own = second.find((one) => one.id === id);
@@ -197,11 +207,13 @@ function factsOf(member: Member, first: readonly Probe[], second: readonly Probe
     const peers = second.flatMap(
       ({ metrics }) => metrics?.active('etcd_network_active_peers') ?? [],
     );
-    const tried = second.find((one) => clientUrls.some((url) => isAt(one, url)));
+    const urls = ownUrlsOf(member, members);
+    const tried = second.find((one) => urls.some((url) => isAt(one, url)));
     const cause = tried?.error ?? 'another member responded';
-    const error = clientUrls.length === 0 ? undefined : `${clientUrls[0]}: ${cause}`;
+    const error = urls.length === 0 ? undefined : `${urls[0]}: ${cause}`;
+    const sharedUrls = urls.length === 0 && clientUrls.length > 0 ? clientUrls : undefined;
     const isUp = peers.some(({ Remote }) => Remote === id);
-    return { id, name, isLearner, peerUrls, isUp, error };
+    return { id, name, isLearner, peerUrls, isUp, error, sharedUrls };
   }
   const { endpoint, status, metrics } = own;
   const foreignIds = metrics?.active('etcd_server_foreign_peer').map(({ Remote }) => Remote) ?? [];
@@ -235,7 +247,7 @@ function endpointFindings(
     return aboutEndpoint(one, 'warning', text);
   }
   // The quorum check reports members.
-  if (members.some(({ clientUrls }) => clientUrls.some((url) => isAt(one, url)))) return [];
+  if (members.some((member) => ownUrlsOf(member, members).some((url) => isAt(one, url)))) return [];
   const severity = members.length === 0 ? 'critical' : 'warning';
   return aboutEndpoint(one, severity, `is unreachable: ${one.error}`);
 }

@@ -34,6 +34,8 @@ export interface MemberFacts {
   readonly endpoint?: string | undefined;
   /** Why its endpoint returned no status. */
   readonly error?: string | undefined;
+  /** Without a status: other members advertise each of its client URLs too, so none can reach it. */
+  readonly sharedUrls?: readonly string[] | undefined;
   readonly status?: MemberStatus | undefined;
   /** From a few seconds before `status`. */
   readonly earlierStatus?: MemberStatus | undefined;

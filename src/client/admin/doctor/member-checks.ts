@@ -88,7 +88,7 @@ function contact(
   all: readonly MemberFacts[],
   hasLeader: boolean,
 ): Observation[] {
-  const { id: member, isUp, error, status } = facts;
+  const { id: member, isUp, error, status, sharedUrls } = facts;
   const warn = (text: string, fix: string, command: string): Observation[] => [
     {
       severity: 'warning',
@@ -118,6 +118,16 @@ function contact(
     return warn(text, `Start it, but only with its data.${replace}`, startCommand(facts));
   }
   if (stalledParts(facts).length > 0) return [];
+  if (sharedUrls !== undefined) {
+    return [
+      {
+        severity: 'info',
+        member,
+        message: `Not checked: the status and metrics of ${labelOf(facts)}. It is connected to its peers, but several members advertise its client URL ${sharedUrls.join()}.`,
+        fix: 'Run doctor on its host, or add a URL at which it is reachable to --endpoints.',
+      },
+    ];
+  }
   if (error !== undefined) {
     const fix = /^https:.*(ECONNRESET|EPIPE|remote error: tls)/.test(error)
       ? "It may have rejected this client's certificate, and its log says why. Check its ca.crt and ca.crl, or the files that --trusted-ca-file and --client-crl-file name:"
