@@ -158,6 +158,7 @@ export class Server {
       paths: booted.paths,
       propose: (request, answer, caller) => this.requests.proposals.submit(request, answer, caller),
       followsGoEtcd: () => this.administration.implementations.isGoEtcd(this.lead),
+      voterQuotas: () => this.administration.implementations.voterQuotas(),
       askPeer: ports.askPeer,
       walExtent: () => this.replication.walExtent(),
       renewLog: (onSegment) => this.replication.renewLog(onSegment),
@@ -605,7 +606,7 @@ export class Server {
     this.currentState = state;
     this.adopt(state);
     this.requests.proposals.onSnapshot();
-    this.housekeeping.space.onSnapshot();
+    this.housekeeping.onSnapshot(before.store.currentRevision);
     for (const id of before.alarms.automaticIds) state.alarms.markAutomatic(id);
     this.watch.moveTo(state.store);
     state.auth.follow(before.auth);

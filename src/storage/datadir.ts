@@ -42,9 +42,9 @@ export const MEMBER_ENTRIES = {
     damage: 'It is rebuilt.',
   },
   retention: {
-    purpose: 'The ages of revisions, for periodic compaction',
+    purpose: 'The ages of revisions, for periodic compaction and the history of tenants',
     writer: 'The member',
-    damage: 'History is kept for longer.',
+    damage: 'History is kept for longer, but a tenant may displace it once.',
   },
   'backup-ages': {
     purpose: "The ages of the backup's base snapshots, for its retention",

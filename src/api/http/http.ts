@@ -12,6 +12,7 @@ import { plainError, TEXT_TYPE } from '../../rpc/http/plain-error.js';
 import {
   IMPLEMENTATION_PATH,
   implementationText,
+  QUOTA_HEADER,
 } from '../../server/membership/implementations.js';
 import { HISTORY_HEADER } from '../../peer/ports.js';
 import { recoverySourceOf } from '../../cluster/restore-source.js';
@@ -101,9 +102,10 @@ export function peerRoutes(server: PeerServer, ports?: HttpPorts): HttpRoutes {
   const routes = new HttpRoutes();
   routes.get('/version', (exchange) => version(server, exchange));
   routes.get('/members', (exchange) => members(server, exchange));
-  routes.get(IMPLEMENTATION_PATH, (exchange) =>
-    exchange.respond(200, [TEXT_TYPE], utf8(implementationText(server.localId))),
-  );
+  routes.get(IMPLEMENTATION_PATH, (exchange) => {
+    const quota = [QUOTA_HEADER, String(server.quotaBytesShown)] as const;
+    exchange.respond(200, [TEXT_TYPE, quota], utf8(implementationText(server.localId)));
+  });
   routes.get('/members/origin', (exchange) => origin(server, exchange));
   routes.get('/members/hashkv', (exchange) => answerHash(server, exchange));
   routes.below('/members/promote/', (exchange) => answerPromotion(server, exchange, ports?.audit));

@@ -7,6 +7,7 @@ import { silentLogger } from '../../base/log.js';
 import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { decodeCompactionRequest } from '../../wire/gen/etcdserverpb.js';
 import { AutoCompaction } from './auto-compaction.js';
+import { HistoryAges } from './history-ages.js';
 import type { Retention } from '../../config/member-options.js';
 
 const MINUTE_MS = 60_000;
@@ -20,24 +21,29 @@ class Fixture {
   isLeader = true;
   refusal: EtcdError | undefined;
   readonly compaction: AutoCompaction;
+  readonly ages: HistoryAges;
 
   constructor(retention: Retention) {
     const { time } = this;
-    this.compaction = new AutoCompaction(
-      {
-        host: { clock: time, timers: time },
-        log: silentLogger,
-        state: { store: this },
-        isLeader: () => this.isLeader,
-        write: ({ bytes }, answer) => {
-          const { revision } = decodeCompactionRequest(bytes);
-          this.compactions.push([time.monotonicUs() / 1000 / MINUTE_MS, revision]);
-          time.after(0, () => answer({ kind: 'compaction', refusal: this.refusal }));
-        },
+    const member = {
+      options: { retention },
+      host: { clock: time, timers: time },
+      log: silentLogger,
+      state: { store: this },
+      isLeader: () => this.isLeader,
+      write: ({ bytes }, answer) => {
+        const { revision } = decodeCompactionRequest(bytes);
+        this.compactions.push([time.monotonicUs() / 1000 / MINUTE_MS, revision]);
+        time.after(0, () => answer({ kind: 'compaction', refusal: this.refusal }));
       },
-      { load: () => [], save: () => undefined, close: () => undefined },
-      retention,
-    );
+    };
+    this.ages = new HistoryAges(member, {
+      load: () => [],
+      save: () => undefined,
+      close: () => undefined,
+    });
+    this.compaction = new AutoCompaction(member, this.ages, retention);
+    this.ages.start(() => this.compaction.tick());
     this.compaction.start();
   }
 
@@ -103,6 +109,7 @@ test('a refused one is tried again a tick later, one that others made counts', (
     [12, 1],
   ]);
   f.compaction.stop();
+  f.ages.stop();
   f.write(100);
   assert.equal(f.compactions.length, 3);
 });

@@ -17,17 +17,8 @@ import type { TimerHandle } from '../../host/host.js';
 import type { Retention } from '../../config/member-options.js';
 import { encodeCompactionRequest } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
-import { RevisionAges } from '../reclaim/revision-ages.js';
+import { type HistoryAges, HOUR_MS } from './history-ages.js';
 import type { MaintainedMember } from './maintained-member.js';
-import type { RetentionFile } from './retention-file.js';
-
-const HOUR_MS = 3_600_000;
-const TICKS = 10;
-const SAVED_NOTES = 100;
-/** The notes are saved whenever the uptime has grown by this share, which a restart then loses. */
-const SAVE_SHARE = 0.2;
-const SAVE_MS_MIN = 200;
-const SAVE_MS_MAX = 60_000;
 
 export function proposeCompaction(
   member: MaintainedMember,
@@ -44,45 +35,28 @@ export function proposeCompaction(
 
 export class AutoCompaction {
   private readonly member: MaintainedMember;
-  private readonly file: RetentionFile;
   private readonly retention: Retention;
-  private readonly tickMs: number;
   private timer: TimerHandle | undefined;
   private isProposing = false;
   /** Of the last compaction that was made, or was made before. */
   private lastRevision: Revision = 0;
 
   // By time.
-  private readonly ages: RevisionAges;
-  private saveTimer: TimerHandle | undefined;
+  private readonly ages: HistoryAges;
   private lastSuccessUs = Number.NEGATIVE_INFINITY;
 
-  constructor(member: MaintainedMember, file: RetentionFile, retention: Retention) {
+  constructor(member: MaintainedMember, ages: HistoryAges, retention: Retention) {
     this.member = member;
-    this.file = file;
+    this.ages = ages;
     this.retention = retention;
-    const periodMs = retention.kind === 'periodic' ? retention.periodMs : 0;
-    this.tickMs =
-      retention.kind === 'periodic'
-        ? Math.min(periodMs, HOUR_MS) / TICKS
-        : AUTO_COMPACTION_REVISIONS_MS;
-    this.ages = new RevisionAges(member.host.clock, periodMs + this.tickMs);
   }
 
   start(): void {
-    const { retention, member } = this;
-    if (retention.kind === 'periodic') {
-      const saved = this.file.load().filter(({ id }) => id <= member.state.store.currentRevision);
-      for (const { id, ageMs } of saved) this.ages.note({ revision: id, ageMs });
-      this.saveLater(retention.periodMs, 0);
-    }
-    this.tickLater();
+    if (this.retention.kind === 'revision') this.countLater();
   }
 
   stop(): void {
     this.timer?.cancel();
-    this.saveTimer?.cancel();
-    this.file.close();
   }
 
   /** Discards what is older than the retention, whether or not the timer is due. */
@@ -93,35 +67,21 @@ export class AutoCompaction {
     else this.compact(this.ages.revisionAt(retention.periodMs));
   }
 
-  private tickLater(): void {
-    this.ages.note({ revision: this.member.state.store.currentRevision, ageMs: 0 });
-    this.timer = this.member.host.timers.after(this.tickMs, () => {
-      this.tick();
-      this.tickLater();
-    });
-  }
-
-  private saveLater(periodMs: number, uptimeMs: number): void {
-    const delayMs = Math.min(SAVE_MS_MAX, Math.max(SAVE_MS_MIN, Math.ceil(SAVE_SHARE * uptimeMs)));
-    this.saveTimer = this.member.host.timers.after(delayMs, () => {
-      const ages = this.ages.list(periodMs / SAVED_NOTES);
-      this.file.save(ages.map(({ revision, ageMs }) => ({ id: revision, ageMs })));
-      // The next restart may come before the first tick.
-      if (uptimeMs < this.tickMs) this.tick();
-      this.saveLater(periodMs, uptimeMs + delayMs);
-    });
-  }
-
-  private tick(): void {
-    const { retention, member, ages } = this;
-    if (retention.kind === 'revision') {
+  private countLater(): void {
+    this.timer = this.member.host.timers.after(AUTO_COMPACTION_REVISIONS_MS, () => {
       this.compactNow();
-      return;
-    }
+      this.countLater();
+    });
+  }
+
+  /** Call it with each tick of the ages. */
+  tick(): void {
+    const { retention, member, ages } = this;
+    if (retention.kind === 'revision') return;
     const { periodMs } = retention;
     const sinceMs = (member.host.clock.monotonicUs() - this.lastSuccessUs) / 1000;
     if (sinceMs < Math.min(periodMs, HOUR_MS)) return;
-    this.compact(ages.revisionAt(periodMs + this.tickMs) ?? ages.revisionAt(periodMs));
+    this.compact(ages.revisionAt(periodMs + ages.tickMs) ?? ages.revisionAt(periodMs));
   }
 
   private compact(revision: Revision = 0): void {

@@ -26,6 +26,8 @@ export interface SpacePorts extends Pick<WritePacerPorts, 'propose'> {
   readonly autoCompaction: AutoCompaction | undefined;
   /** Whether the leader is known to be Go etcd. */
   readonly followsGoEtcd: () => boolean;
+  /** What the other voters have reported; undefined while a first report is awaited. */
+  readonly voterQuotas: () => readonly (number | undefined)[] | undefined;
 }
 
 export class SpaceControl {
@@ -47,6 +49,7 @@ export class SpaceControl {
   private isDenseOverstated = false;
   private hasWrite = false;
   private mayCompact = false;
+  private historyQuotaBytes = Infinity;
   /** Since the last plan. */
   private writtenBytes = 0;
   private allowanceBytes = Infinity;
@@ -117,8 +120,10 @@ export class SpaceControl {
   check(): void {
     const nowMs = this.nowMs();
     this.measure(nowMs);
+    this.historyQuotaBytes = this.findHistoryQuota();
+    const isInCharge = this.member.isLeader() || this.actsForLeader();
+    const mayCompact = isInCharge && (!this.pacer || this.historyQuotaBytes < Infinity);
     // The writes of an earlier leader were measured by that leader's quota.
-    const mayCompact = this.member.isLeader() || this.actsForLeader();
     if (mayCompact && !this.mayCompact) this.hasWrite = false;
     this.mayCompact = mayCompact;
     const facts = this.facts(nowMs);
@@ -135,6 +140,13 @@ export class SpaceControl {
     if (plan.compact !== undefined && nowMs >= this.compactFromMs) this.compact(plan.compact);
     if (plan.defragments) this.defragment(nowMs);
     this.alarm.disarm(plan.disarm);
+  }
+
+  private findHistoryQuota(): number {
+    if (this.pacer === undefined) return this.quotaBytes;
+    const voterQuotas = this.ports.voterQuotas();
+    if (voterQuotas === undefined) return Infinity;
+    return plans.historyQuotaOf(this.sizes(), { voterQuotas, wasCompacting: this.mayCompact });
   }
 
   private actsForLeader(): boolean {
@@ -197,6 +209,7 @@ export class SpaceControl {
       ...sizes,
       options: member.options,
       mayCompact: this.mayCompact,
+      historyQuotaBytes: this.historyQuotaBytes,
       hasWrite: this.hasWrite,
       isDelaying: this.pacer?.isDelaying ?? false,
       floorRevision: this.ages.revisionAt(FLOOR_AGE_MS) ?? 0,

@@ -5,6 +5,7 @@ import { rangeUnder, TENANTS_PREFIX, type Tenant } from '../../auth/tenants.js';
 import type { Index, Revision } from '../../base/units.js';
 import { type LiveEstimate, QUOTA_SHARES } from '../reclaim/space-plan.js';
 import { decideSpace, type HistoryFacts, type Shortage } from '../reclaim/tenant-rules.js';
+import { type HistoryAges, HOUR_MS } from './history-ages.js';
 import type { MaintainedMember } from './maintained-member.js';
 import type { SpaceControl } from './space-control.js';
 
@@ -12,7 +13,7 @@ import type { SpaceControl } from './space-control.js';
  * With --auto-reclaim, tenants may displace older history. Only a full quota discards it, so a tenant
  * could otherwise be refused for ever.
  */
-const PROTECTED_HISTORY_MS = 3_600_000;
+const PROTECTED_HISTORY_MS = HOUR_MS;
 /** A tenant's small writes may still fit, so a refusal is reported for this long. */
 const REPORTED_MS = 300_000;
 
@@ -25,6 +26,7 @@ interface Refusal {
 export class TenantSpace {
   private readonly member: MaintainedMember;
   private readonly space: SpaceControl;
+  private readonly ages: HistoryAges;
   /** Of the writes in flight and in `applied`. */
   private pendingBytes = 0;
   private applied: { readonly index: Index; readonly sizeBytes: number }[] = [];
@@ -33,9 +35,10 @@ export class TenantSpace {
   /** The last one of each tenant, by data prefix. */
   private readonly refusals = new Map<string, Refusal>();
 
-  constructor(member: MaintainedMember, space: SpaceControl) {
+  constructor(member: MaintainedMember, space: SpaceControl, ages: HistoryAges) {
     this.member = member;
     this.space = space;
+    this.ages = ages;
   }
 
   decide(tenant: Tenant, sizeBytes: number): 'fits' | 'later' | Shortage {
@@ -93,11 +96,11 @@ export class TenantSpace {
       retention?.kind === 'periodic' && retention.periodMs <= PROTECTED_HISTORY_MS;
     const protectsAll = !reclaims || isRetentionShort;
     const isLarge = inUseBytes >= QUOTA_SHARES.pressure * this.space.quotaBytes;
-    // The age of the history from before a restart is unknown, so it counts only if all does.
-    const needsOlder = protectsAll && isLarge;
-    const isMeasured = !needsOlder || state.tenantHistory.measureOlder();
+    const oldRevision = protectsAll ? 0 : this.ages.oldRevision(PROTECTED_HISTORY_MS);
+    const isMeasured = !isLarge || state.tenantHistory.measureOlder(oldRevision);
     const ageMsMax = protectsAll ? Infinity : PROTECTED_HISTORY_MS;
-    const { ownBytes, totalBytes } = state.tenantHistory.sizesOf(dataPrefix, ageMsMax);
+    const expiry = { ageMsMax, oldRevision };
+    const { ownBytes, totalBytes } = state.tenantHistory.sizesOf(dataPrefix, expiry);
     if (!reclaims) return { ownBytes, keptBytes: inUseBytes, isMeasured, reclaims };
     // Empty tenants have no history to lose, and --auto-reclaim makes space for their writes.
     if (isLarge && ownBytes === totalBytes && this.hasAllKeys(dataPrefix)) return undefined;

@@ -1,4 +1,5 @@
-// Finds out which members are etcd-ts, for the requests that would damage a Go etcd member and for --auto-reclaim.
+// Finds out which members are etcd-ts, for the requests that would damage a Go etcd member, and for
+// --auto-reclaim, which also needs their quotas.
 //
 // A member can be replaced by another program only by a restart. So an answer holds while the peer
 // connection lasts, and while the member is down.
@@ -13,6 +14,8 @@ import { askMember } from '../consensus/ask-member.js';
 
 /** On the peer port. Go etcd responds with 404. */
 export const IMPLEMENTATION_PATH = '/members/implementation';
+/** Of that response: the quota in bytes, negative without one. Release 1.0.0 does not send it. */
+export const QUOTA_HEADER = 'X-Etcd-Ts-Quota-Bytes';
 const TIMEOUT_MS = 1000;
 
 export interface ImplementationsPorts {
@@ -20,6 +23,11 @@ export interface ImplementationsPorts {
   readonly askPeer: AskPeer;
   readonly membership: () => Membership;
   readonly activeSinceUs: (id: MemberId) => number | undefined;
+}
+
+interface Report {
+  readonly isEtcdTs: boolean;
+  readonly quotaBytes: number | undefined;
 }
 
 interface Verdict {
@@ -35,6 +43,8 @@ export function implementationText(id: MemberId): string {
 export class Implementations {
   private readonly ports: ImplementationsPorts;
   private readonly verdicts = new Map<MemberId, Verdict>();
+  /** Has each member that was asked while connected, or has responded. A failed request leaves the last report. */
+  private readonly quotas = new Map<MemberId, number | undefined>();
   private waiting: ((areAllEtcdTs: boolean) => void)[] = [];
 
   constructor(ports: ImplementationsPorts) {
@@ -57,10 +67,28 @@ export class Implementations {
 
   /** False until the member has responded. Asks a connected member that has not. */
   isGoEtcd(id: MemberId): boolean {
-    const verdict = this.verdictOf(id);
-    const isDue = verdict === undefined && this.waiting.length === 0;
-    if (isDue && this.ports.activeSinceUs(id) !== undefined) this.check(() => undefined);
-    return verdict === false;
+    this.refresh(id);
+    return this.verdictOf(id) === false;
+  }
+
+  /**
+   * The quota of each other voter: Infinity if it has none, and undefined if it has reported none.
+   * Returns undefined while the first request to a connected voter is in flight.
+   */
+  voterQuotas(): (number | undefined)[] | undefined {
+    const ids = this.others().flatMap(({ id, isLearner }) => (isLearner ? [] : id));
+    for (const id of ids) this.refresh(id);
+    const isPending = ids.some((id) => !this.quotas.has(id) && this.isConnected(id));
+    return isPending ? undefined : ids.map((id) => this.quotas.get(id));
+  }
+
+  private refresh(id: MemberId): void {
+    const isDue = this.verdictOf(id) === undefined && this.waiting.length === 0;
+    if (isDue && this.isConnected(id)) this.check(() => undefined);
+  }
+
+  private isConnected(id: MemberId): boolean {
+    return this.ports.activeSinceUs(id) !== undefined;
   }
 
   private others(): MemberRecord[] {
@@ -79,13 +107,24 @@ export class Implementations {
   private ask({ id, peerUrls: urls }: MemberRecord, done: () => void): void {
     const { log, askPeer } = this.ports;
     const activeSinceUs = this.ports.activeSinceUs(id);
-    const parse = ({ status, body }: PeerAnswer): boolean | undefined =>
-      status === 404 ? false : fromUtf8(body) === implementationText(id) || undefined;
+    const parse = (answer: PeerAnswer): Report | undefined => reportOf(id, answer);
     const asking = { log, askPeer, timeoutMs: TIMEOUT_MS };
-    askMember(asking, { urls, path: IMPLEMENTATION_PATH }, parse, (isEtcdTs) => {
-      if (isEtcdTs === undefined) this.verdicts.delete(id);
-      else this.verdicts.set(id, { isEtcdTs, activeSinceUs });
+    askMember(asking, { urls, path: IMPLEMENTATION_PATH }, parse, (report) => {
+      if (report === undefined) {
+        this.verdicts.delete(id);
+        if (activeSinceUs !== undefined) this.quotas.set(id, this.quotas.get(id));
+      } else {
+        this.verdicts.set(id, { isEtcdTs: report.isEtcdTs, activeSinceUs });
+        this.quotas.set(id, report.quotaBytes);
+      }
       done();
     });
   }
+}
+
+function reportOf(id: MemberId, answer: PeerAnswer): Report | undefined {
+  if (answer.status === 404) return { isEtcdTs: false, quotaBytes: undefined };
+  if (fromUtf8(answer.body) !== implementationText(id)) return undefined;
+  const bytes = Number(answer.header(QUOTA_HEADER.toLowerCase()));
+  return { isEtcdTs: true, quotaBytes: bytes < 0 ? Infinity : bytes || undefined };
 }

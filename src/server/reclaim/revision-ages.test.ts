@@ -21,7 +21,22 @@ test('it keeps the first sighting of each revision, back to the highest age', ()
     [35, 25, 5],
   );
   assert.deepEqual(
-    ages.list(11).map(({ revision }) => revision),
-    [2, 4],
+    ages.list(11).map(({ ageMs }) => ageMs),
+    [35, 24, 5],
   );
+});
+
+test('the list has the last revision of a burst, once that is far enough from the first', () => {
+  const time = new VirtualTime();
+  const ages = new RevisionAges(time, 1000);
+  for (const revision of [1, 2, 3]) {
+    ages.note({ revision, ageMs: 0 });
+    time.advance(1);
+  }
+  assert.deepEqual(ages.list(10), [{ ageMs: 3, revision: 1 }]);
+  time.advance(7);
+  assert.deepEqual(ages.list(10), [
+    { ageMs: 10, revision: 1 },
+    { ageMs: 0, revision: 3 },
+  ]);
 });

@@ -20,6 +20,14 @@ export class RevisionAges {
     this.ageMsMax = ageMsMax;
   }
 
+  get firstRevision(): Revision | undefined {
+    return this.notes.at(0)?.revision;
+  }
+
+  clear(): void {
+    this.notes.length = 0;
+  }
+
   /** Call it with the oldest first. */
   note({ revision, ageMs }: RevisionAge): void {
     const { notes } = this;
@@ -35,15 +43,17 @@ export class RevisionAges {
     return this.notes[(younger < 0 ? this.notes.length : younger) - 1]?.revision;
   }
 
-  /** Oldest first, and at least `apartMs` apart. */
+  /** Oldest first, and at least `apartMs` apart. A closer note gets a lower age, because it may be the last for long. */
   list(apartMs: number): RevisionAge[] {
     const nowMs = this.nowMs();
     const ages: RevisionAge[] = [];
     for (const { atMs, revision } of this.notes) {
       const ageMs = nowMs - atMs;
-      if ((ages.at(-1)?.ageMs ?? Infinity) - ageMs >= apartMs) ages.push({ ageMs, revision });
+      const lastMs = ages.at(-1)?.ageMs ?? Infinity;
+      if (ageMs >= lastMs) ages[ages.length - 1] = { ageMs: lastMs, revision };
+      else ages.push({ ageMs: Math.min(ageMs, lastMs - apartMs), revision });
     }
-    return ages;
+    return ages.filter(({ ageMs }) => ageMs >= 0);
   }
 
   private nowMs(): number {

@@ -2,7 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateLive, fits, hasLowerQuota, lacksDisk, planSpace } from './space-plan.js';
+import {
+  estimateLive,
+  fits,
+  hasLowerQuota,
+  historyQuotaOf,
+  lacksDisk,
+  planSpace,
+} from './space-plan.js';
 
 const FILE_MAX = 1000 + 2 ** 28;
 
@@ -24,6 +31,7 @@ function factsOf({ live = 100, history = 0, waste = 0, free = 0, pendingBytes = 
     ...{ fileBytes: usedBytes + pendingBytes + free, reclaim: given.off ? undefined : reclaim },
     ...{ mayCompact: true, hasWrite: true, floorRevision: 999, defragmentation: 'ready' },
     ...{ lowestBytes: 0, sinceRetentionMs: 0, alarmedBytes: Infinity },
+    historyQuotaBytes: given.quotaBytes ?? 1000,
     options: { autoDefragRatio: given.ratio ?? 0, autoDefragMinBytes: 200 },
     alarms: given.alarm ? [{ memberId: 1n, member: given.alarm }] : [],
     hasAlarm: given.alarm !== undefined,
@@ -43,6 +51,8 @@ const DECISIONS = {
     [{ history: 890, alarm: 'connected' }, undefined],
     [{ history: 1000, mayCompact: false }, undefined],
     [{ history: 1000, off: true }, undefined],
+    [{ history: 1890, historyQuotaBytes: 2000 }, undefined],
+    [{ history: 1900, historyQuotaBytes: 2000 }, 19],
     [{ history: 1000, unmeasured: true }, undefined],
     [{ history: 1000, compactingMs: 0 }, undefined],
     [{ history: 1000, floorRevision: 10 }, 10],
@@ -148,6 +158,9 @@ const DECISIONS = {
     [{ history: 1010 }, []],
     [{ history: 1000, mayCompact: false }, []],
     [{ history: 1010, mayCompact: false }, ['leader']],
+    [{ history: 1010, mayCompact: false, historyQuotaBytes: 2000 }, ['leader']],
+    [{ history: 1010, historyQuotaBytes: 2000 }, ['leader']],
+    [{ history: 1000, historyQuotaBytes: 2000 }, []],
     [{ history: 1010, mayCompact: false, floorRevision: 0 }, []],
   ],
   hasLowerQuota: [
@@ -197,4 +210,24 @@ for (const [decision, rows] of Object.entries(DECISIONS))
 test('what leases and users take is not attributed to history', () => {
   const { estimate } = factsOf({ live: 0, history: 10, waste: 890 }).reclaim;
   assert.deepEqual(estimate, { liveBytes: 860, overhead: 4 });
+});
+
+test("the history quota is the median of the voters, and at least the member's own", () => {
+  for (const [voterQuotas, history, wasCompacting, expected] of [
+    [[], 5000, false, 1000],
+    [[4000], 0, false, 4000],
+    [[500], 0, false, 1000],
+    [[10_000, 4000], 0, false, 4000],
+    [[10_000, 1000], 5000, false, 1000],
+    [[500, 500], 0, false, 1000],
+    [[Infinity, Infinity], 0, false, Infinity],
+    [[undefined, 4000], 5000, false, 4000],
+    [[undefined, undefined], 1900, false, 1000],
+    [[undefined, undefined], 1910, false, Infinity],
+    [[undefined], 1910, false, Infinity],
+    [[undefined, undefined], 1910, true, 1000],
+  ]) {
+    const quota = historyQuotaOf(factsOf({ history }), { voterQuotas, wasCompacting });
+    assert.equal(quota, expected, `${voterQuotas} with ${history}`);
+  }
 });

@@ -1,9 +1,9 @@
 // Every decision about database space, as a pure function of what one member knows.
 //
-// Retained history goes only when a write finds the leader's quota full, and only the oldest part. A member
-// that follows Go etcd, or whose disk is nearly full, decides as a leader does. While that compaction runs,
-// the file may exceed the quota, and a burst of writes is delayed. The quota only selects a write's
-// response, never its effect, so members may differ in quotas and flags.
+// Retained history goes only when a write finds the leader's quota full, and that of most voters, and only
+// the oldest part. A member that follows Go etcd, or whose disk is nearly full, decides as a leader does.
+// While that compaction runs, the file may exceed the quota, and a burst of writes is delayed. The quota
+// only selects a write's response, never its effect, so members may differ in quotas and flags.
 
 import type { ReclaimObstacle } from '../../base/reclaim-obstacles.js';
 import type { MemberId, Revision } from '../../base/units.js';
@@ -97,6 +97,8 @@ export interface SpaceFacts extends SpaceSizes {
   readonly options: Pick<MemberOptions, 'autoDefragRatio' | 'autoDefragMinBytes'>;
   /** True on the leader, and on a member that cannot rely on its leader: that is Go etcd, or `lacksDisk` holds. */
   readonly mayCompact: boolean;
+  /** The result of `historyQuotaOf`. With --auto-reclaim, it is finite if `mayCompact` is true. */
+  readonly historyQuotaBytes: number;
   /** Whether a put, a transaction or a lease grant was applied since the database last had space. */
   readonly hasWrite: boolean;
   readonly isDelaying: boolean;
@@ -130,10 +132,12 @@ export interface SpacePlan {
 }
 
 export function planSpace(facts: SpaceFacts): SpacePlan {
-  const isFull = usedBytes(facts) >= limitBytes(facts);
+  // The history is the whole cluster's, so one member's lower quota must not decide about it.
+  const shared = facts.mayCompact ? { ...facts, quotaBytes: facts.historyQuotaBytes } : facts;
+  const isFull = usedBytes(facts) >= limitBytes(shared);
   const isNeeded = isFull && (facts.hasWrite || facts.alarms.length > 0);
-  const revision = isNeeded ? revisionToCompact(facts) : undefined;
-  const allowanceBytes = delayBytes(facts) - usedBytes(facts);
+  const revision = isNeeded ? revisionToCompact(shared) : undefined;
+  const allowanceBytes = delayBytes(shared) - usedBytes(facts);
   return {
     appliesRetention: isRetentionDue(facts),
     compact: facts.mayCompact ? revision : undefined,
@@ -177,6 +181,23 @@ export function lacksDisk(sizes: SpaceSizes): boolean {
 /** Whether the cluster has kept far more than this member's quota, which may thus be mistyped. */
 export function hasLowerQuota(sizes: SpaceSizes): boolean {
   return usedBytes(sizes) > QUOTA_SHARES.other * sizes.quotaBytes;
+}
+
+/**
+ * The quota at which this member discards history: the median of the voters, unless its own is higher.
+ * A single mistyped quota, low or high, thus has no effect on the others. Of two, the higher one counts.
+ */
+export function historyQuotaOf(
+  sizes: SpaceSizes,
+  peers: { readonly voterQuotas: readonly (number | undefined)[]; readonly wasCompacting: boolean },
+): number {
+  const { voterQuotas, wasCompacting } = peers;
+  const reported = voterQuotas.filter((bytes) => bytes !== undefined);
+  const isUnconfirmed = voterQuotas.length > 0 && reported.length === 0;
+  // Go etcd reports no quota, but what it has kept shows a higher one. A later burst shows nothing.
+  if (isUnconfirmed && !wasCompacting && hasLowerQuota(sizes)) return Infinity;
+  const quotas = [sizes.quotaBytes, ...reported].sort((a, b) => a - b);
+  return Math.max(sizes.quotaBytes, quotas[Math.floor(quotas.length / 2)]);
 }
 
 export function usedBytes({ inUseBytes, pendingBytes }: SpaceSizes): number {
@@ -317,7 +338,9 @@ function obstaclesOf(
     pinned: isPinned,
     'disk-full': facts.fileBytes > QUOTA_SHARES.pressure * quotaBytes && !reclaim.hasDiskSpace,
     'write-rate': facts.isDelaying && planned.isDelayed && !isPinned,
-    leader: isOver && !facts.mayCompact && planned.revision !== undefined,
+    leader:
+      isOver &&
+      (facts.mayCompact ? facts.historyQuotaBytes > quotaBytes : planned.revision !== undefined),
   };
   return (Object.keys(present) as ReclaimObstacle[]).filter((reason) => present[reason]);
 }

@@ -18,7 +18,8 @@ function open() {
     quotaBytes: 2560,
   });
   const add = (name, ...change) => store.historyObserver.onHistory(`__tenants/${name}`, ...change);
-  const sizes = (ageMsMax = Infinity) => Object.values(history.sizesOf('a', ageMsMax));
+  const sizes = (ageMsMax = Infinity, oldRevision = 0) =>
+    Object.values(history.sizesOf('a', { ageMsMax, oldRevision }));
   return { state, history, add, sizes };
 }
 
@@ -42,12 +43,14 @@ test('a step is forgotten once its last revision is freed, or too old', () => {
 test('older history is scanned once, and forgotten before the newer', () => {
   const { state, history, add, sizes } = open();
   add('a', 6, 20);
-  assert.deepEqual([history.measureOlder(), history.measureOlder()], [false, false]);
+  assert.deepEqual([history.measureOlder(5), state.scans], [true, []]);
+  assert.deepEqual([history.measureOlder(4), history.measureOlder(4)], [false, false]);
   const [[upTo, observer, done]] = state.scans;
   observer.onHistory('__tenants/a', 3, 7);
   done();
-  assert.deepEqual([upTo, history.measureOlder(), state.scans.length], [5, true, 1]);
-  assert.deepEqual(sizes(), [27, 27]);
+  assert.deepEqual([upTo, history.measureOlder(4), state.scans.length], [5, true, 1]);
+  assert.deepEqual(sizes(Infinity, 2), [27, 27]);
   state.freed = 5;
-  assert.deepEqual(sizes(), [20, 20]);
+  assert.deepEqual(sizes(Infinity, 5), [20, 20]);
+  assert.deepEqual(sizes(Infinity, 6), [0, 0]);
 });

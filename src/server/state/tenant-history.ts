@@ -34,6 +34,14 @@ interface Step {
   readonly sizes: Sizes;
 }
 
+/** History is forgotten if it was counted longer ago, or is not above the revision. */
+interface Expiry {
+  readonly ageMsMax: number;
+  readonly oldRevision: Revision;
+}
+
+const NO_EXPIRY: Expiry = { ageMsMax: Infinity, oldRevision: 0 };
+
 interface TenantHistoryOptions {
   readonly store: Store;
   readonly tenants: Tenants;
@@ -61,15 +69,16 @@ export class TenantHistory implements HistoryObserver {
     if (key.startsWith(TENANTS_PREFIX)) this.count(this.steps, key, revision, sizeBytes);
   }
 
-  /** The history of one tenant and of all. What is older than `ageMsMax` is forgotten. */
-  sizesOf(dataPrefix: string, ageMsMax: number): { ownBytes: number; totalBytes: number } {
-    this.forget(this.olderSteps, ageMsMax);
-    this.forget(this.steps, ageMsMax);
+  /** The history of one tenant and of all. */
+  sizesOf(dataPrefix: string, expiry: Expiry): { ownBytes: number; totalBytes: number } {
+    this.forget(this.olderSteps, expiry);
+    this.forget(this.steps, expiry);
     return { ownBytes: this.sum.byTenant.get(dataPrefix) ?? 0, totalBytes: this.sum.totalBytes };
   }
 
-  /** Starts to measure the history from before this state was opened. True once that is done. */
-  measureOlder(): boolean {
+  /** Starts to measure the history from before this state was opened. True once that is done, or all of it is old. */
+  measureOlder(oldRevision: Revision): boolean {
+    if (oldRevision >= this.openedRevision) return true;
     if (this.older === 'unknown') {
       this.older = 'measuring';
       const observer: HistoryObserver = {
@@ -89,7 +98,7 @@ export class TenantHistory implements HistoryObserver {
     let step = steps.at(-1);
     if (step === undefined || step.sizes.totalBytes >= quotaBytes / STEPS_PER_QUOTA) {
       // A member that no tenant uses never asks for the sizes.
-      this.forget(steps, Infinity);
+      this.forget(steps, NO_EXPIRY);
       step = { revision, atUs: 0, sizes: new Sizes() };
       steps.push(step);
     }
@@ -99,10 +108,12 @@ export class TenantHistory implements HistoryObserver {
     this.sum.add(tenant.dataPrefix, sizeBytes);
   }
 
-  private forget(steps: Step[], ageMsMax: number): void {
+  private forget(steps: Step[], { ageMsMax, oldRevision }: Expiry): void {
     const { store, clock } = this.options;
     const oldestUs = clock.monotonicUs() - 1000 * ageMsMax;
-    while (steps.length > 0 && (steps[0].atUs < oldestUs || store.hasFreed(steps[0].revision))) {
+    const isOver = ({ atUs, revision }: Step): boolean =>
+      atUs < oldestUs || revision <= oldRevision || store.hasFreed(revision);
+    while (steps.length > 0 && isOver(steps[0])) {
       for (const [dataPrefix, sizeBytes] of steps[0].sizes.byTenant)
         this.sum.add(dataPrefix, -sizeBytes);
       steps.shift();

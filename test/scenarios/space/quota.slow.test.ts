@@ -293,24 +293,75 @@ test('a follower of Go etcd discards nothing if the cluster keeps over twice its
   }
 });
 
-test('a new leader with a lower quota discards history only at the next write', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { quotaBackendBytes: 1e7 });
+/** Starts three members with --auto-reclaim and these quotas. The first one is returned, and follows. */
+function withQuotas(...quotas) {
+  const names = ['a', 'b', 'c'];
+  const cluster = new ClusterOnVirtualTime(names, ON);
+  const initialCluster = new Map(names.map((name) => [name, [urlOf(name)]]));
+  const [first, second] = names.map((name, i) =>
+    cluster.add(name, { ...ON, initialCluster, quotaBackendBytes: quotas[i] }),
+  );
   cluster.start();
-  const old = cluster.follower();
-  const { options } = old.running();
-  old.stop();
-  const member = cluster.add(options.name, { ...options, ...ON }, old.disk);
-  member.start();
-  rewrite(member, 120, 5);
-  cluster
-    .leader()
-    .running()
-    .administration.leadership.choose(member.running().localId, () => undefined);
+  makeLeader(cluster, second);
+  return { cluster, member: first };
+}
+
+function makeLeader(cluster, member) {
+  const { leadership } = cluster.leader().running().administration;
+  leadership.choose(member.running().localId, () => undefined);
   member.time.advance(5000);
-  assert.deepEqual([member.running().isLeader(), compactedOf(member)], [true, -1]);
-  member.put('k', 'v');
-  member.time.advance(1000);
-  assert.ok(compactedOf(member) > 0);
+  assert.ok(member.running().isLeader());
+}
+
+test('a leader with a lower quota keeps the history that fits the others, and says why', () => {
+  for (const quota of [1e7, -1]) {
+    const { cluster, member } = withQuotas(1e6, quota, quota);
+    rewrite(member, 60, 5);
+    makeLeader(cluster, member);
+    rewrite(member, 60, 5);
+    assert.equal(compactedOf(member), -1);
+    assert.equal(member.running().metrics.server.reclaimActions.of('write-delay').value, 0);
+    assert.match(
+      member.lines.findLast((line) => line.includes('--auto-reclaim')),
+      /"leader"/,
+    );
+  }
+});
+
+test('the leader compacts at the quota of most voters, or at its own if that is higher', () => {
+  for (const [quotas, keptMax] of [
+    [[1e6, 2e6, 2e6], 100],
+    [[1e6, 1e6, 1e7], 50],
+    [[2e6, 1e6, 1e6], 100],
+  ]) {
+    const { cluster, member } = withQuotas(...quotas);
+    makeLeader(cluster, member);
+    rewrite(member, 120, 5);
+    assert.ok(keptOf(member) > 0.7 * keptMax && keptOf(member) < keptMax, `${keptOf(member)}`);
+  }
+});
+
+test('a follower with a lower quota and a full disk keeps the history that fits the others', () => {
+  const { member } = withQuotas(1e6, 1e7, 1e7);
+  member.disk.freeBytes = () => member.running().options.walSegmentBytes;
+  fill(member, 5);
+  member.time.advance(5000);
+  assert.equal(compactedOf(member), -1);
+});
+
+test('a leader whose peers report no quota discards nothing if they kept over twice its own', () => {
+  for (const count of [60, 105]) {
+    const { cluster, member } = withQuotas(1e6, 1e7, 1e7);
+    const { askPeer } = member;
+    member.stop();
+    member.askPeer = (question, done) =>
+      askPeer(question, (answer) => done(answer && { ...answer, header: () => undefined }));
+    member.start();
+    rewrite(member, count, 5, 100);
+    makeLeader(cluster, member);
+    rewrite(member, 3, 5);
+    assert.equal(compactedOf(member) > 0, count === 60);
+  }
 });
 
 test('an alarm ends with a higher quota or none, and can still be disarmed', () => {

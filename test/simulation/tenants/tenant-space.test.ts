@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { Metrics } from '../../../src/client/admin/doctor/metrics-text.js';
 import { space } from '../../../src/client/admin/doctor/space-checks.js';
 import { ClientCluster } from '../../../src/sim/client-cluster.js';
+import { DATA_DIR } from '../../../src/sim/profile.js';
 import { times } from '../client-scenario.js';
 import { connect, setUp } from './tenant-scenario.js';
 
@@ -25,7 +26,7 @@ function nearQuota(name, options, script, voters = 1) {
       await clients.b.kv.put('first', '');
       await script(cluster, clients);
       assert.deepEqual((await clients.root.rpc.maintenance.alarm()).alarms, []);
-    }, 2 * HOUR_MS);
+    }, 3 * HOUR_MS);
   });
 }
 
@@ -47,12 +48,14 @@ function findings(cluster) {
     .join('\n');
 }
 
-async function restart(cluster, ...clients) {
+/** `end` is 'crash' for a power loss, or 'kill'. */
+async function restart(cluster, clients, { end = 'crash', lostFile = '' } = {}) {
   const { running, drive } = cluster.leader();
   await cluster.sleep(1000);
   running.crash();
   await cluster.sleep(100);
-  drive.crash(cluster.world.streams.process);
+  drive[end](cluster.world.streams.process);
+  if (lostFile !== '') drive.remove(`${DATA_DIR}/${lostFile}`);
   running.start();
   await cluster.until(() => running.isServing);
   await cluster.sleep(5000);
@@ -96,7 +99,7 @@ for (const autoReclaim of [false, true]) {
     options,
     async (cluster, { root, a, b }) => {
       assert.ok((await flood(a)) > 0.6);
-      await restart(cluster, root, a, b);
+      await restart(cluster, [root, a, b]);
       assert.ok((await flood(a)) < 0.05);
       await b.kv.put('k', VALUE);
       await cluster.sleep(130_000);
@@ -153,13 +156,38 @@ nearQuota(
   },
 );
 
+for (const [name, retention] of Object.entries({
+  'no retention': {},
+  'a retention of revisions': { retention: { kind: 'revision', revisions: 1e6 } },
+  'a retention of a month': retentionOf(720 * HOUR_MS),
+})) {
+  nearQuota(
+    `with --auto-reclaim and ${name}, a refusal lasts its hour across restarts`,
+    { autoReclaim: true, ...SLOW_TICKS, ...retention },
+    async (cluster, { root, a, b }) => {
+      const { revision } = await b.kv.put('k', 'old');
+      await b.kv.put('k', 'new');
+      await flood(a);
+      for (const minutes of [0, 30, 25]) {
+        await cluster.sleep(minutes * 60_000);
+        await restart(cluster, [root, a, b], { end: 'kill' });
+        assert.ok((await flood(a)) < 0.05, `after ${minutes} more minutes`);
+      }
+      assert.equal((await b.kv.get('k', { revision })).text, 'old');
+      await cluster.sleep(15 * 60_000);
+      await restart(cluster, [root, a, b], { end: 'kill' });
+      assert.ok((await flood(a)) > 0.5);
+    },
+  );
+}
+
 nearQuota(
   'with --auto-reclaim, history of root or of an unknown age refuses nobody',
   { autoReclaim: true },
   async (cluster, { root, a }) => {
     await flood(root);
     assert.ok((await flood(a)) > 0.5);
-    await restart(cluster, root, a);
+    await restart(cluster, [root, a], { end: 'kill', lostFile: 'member/retention' });
     assert.ok((await flood(a)) > 0.5);
   },
 );
