@@ -283,8 +283,9 @@ test('a stream that its owner reopens leaves a removed endpoint once another is 
   open('snapshot', {});
   open('watch', { tried: new Set() });
   assert.deepEqual([use(first), use(first, second)], [[], []]);
-  assert.deepEqual(use(second), [`watch ${Code.unavailable}`]);
+  assert.deepEqual(use(second, '127.0.0.1:1'), [`watch ${Code.unavailable}`]);
   open('renewal', { tried: new Set() });
+  assert.deepEqual(use(second), []);
   assert.deepEqual(use('127.0.0.1:1'), []);
   assert.deepEqual(use(first), [`renewal ${Code.unavailable}`]);
 });

@@ -439,6 +439,15 @@ for (const [title, segments, expected] of [
   });
 }
 
+test('an interrupted snapshot gives the log no position', () => {
+  const positionOf = (...records) => {
+    const { log } = logOf(one(segmentOf([...run(1, 3), { snapshot: 2, term: 1 }, ...records])));
+    return [log.snapshotIndex, log.termAt(9)];
+  };
+  assert.deepEqual(positionOf({ snapshot: 9, term: 2 }, entry(10, 2)), [9, 2]);
+  assert.deepEqual(positionOf({ snapshot: 9, term: 2 }, entry(4)), [2, undefined]);
+});
+
 test('spans of entries, and those that are missing', () => {
   const { log } = logOf(one(segmentOf([...run(3, 4), ...run(7, 8)])));
   const missing = (from, to) =>

@@ -19,9 +19,9 @@ function member(options = { autoReclaim: true }, currentRevision = 1) {
     save: (rows) => Object.assign(file, { rows, isOpen: true }),
     close: () => Object.assign(file, { isOpen: false }),
   };
-  const start = () => {
+  const start = (onTick = () => undefined) => {
     const ages = new HistoryAges({ host: { clock: time, timers: time }, options, state }, file);
-    ages.start(() => undefined);
+    ages.start(onTick);
     return ages;
   };
   const write = (minutes) => {
@@ -45,6 +45,33 @@ test('the last hour is known to a tick after a restart, whatever the retention',
     const minutes = state.store.currentRevision - 10 - start().oldRevision(HOUR_MS);
     assert.ok(minutes >= 60 && minutes <= 67, `${minutes}`);
   }
+});
+
+test('a long period is saved to a hundredth, in order', () => {
+  const { state, file, start, write } = member(periodic(24 * HOUR_MS));
+  const first = start();
+  write(1600);
+  first.stop();
+  assert.ok(file.rows.every(({ ageMs }, i) => i === 0 || ageMs < file.rows[i - 1].ageMs));
+  const ages = start();
+  for (const minutes of [720, 1440]) {
+    const excess = state.store.currentRevision - ages.revisionAt(minutes * MINUTE_MS) - minutes;
+    assert.ok(excess >= 0 && excess <= 21, `${excess}`);
+  }
+});
+
+test('a member that restarts often gets ticks before its first regular one', () => {
+  const { time, start } = member(periodic(HOUR_MS));
+  let ticks = 0;
+  start(() => ticks++);
+  time.advance(1000);
+  assert.equal(ticks, 5);
+});
+
+test('saved ages of revisions that the store lacks are ignored', () => {
+  const { file, start } = member(undefined, 5);
+  file.rows = [5, 6].map((id) => ({ id, ageMs: 2 * HOUR_MS - id }));
+  assert.equal(start().oldRevision(HOUR_MS), 5);
 });
 
 test('history is old after an idle hour and a restart, with a long retention too', () => {
