@@ -71,7 +71,7 @@ test('the backlog follows the rate between two ticks', () => {
   window.tick(1_000_000);
   add(4000);
   for (let id = 1; id <= 4000; id++) window.onApplied(id, 0);
-  window.tick(1_060_000);
+  window.tick(1_200_000);
   assert.equal(space(), 1000);
 });
 

@@ -14,10 +14,11 @@ const WINDOW_SHARE = 1 / 8;
 
 /**
  * With this much work ahead of them, the apply loop and the WAL do not run idle. A fast member takes what it
- * applies in BACKLOG_US, because larger batches cost less. Calls that wait longer outlive the young generation.
+ * applies in BACKLOG_US, because larger batches cost less. But many more calls would outlive the young generation.
  */
 const BACKLOG_ENTRIES_MIN = 512;
-const BACKLOG_US = 15_000;
+const BACKLOG_ENTRIES_MAX = 1280;
+const BACKLOG_US = 50_000;
 const BACKLOG_BYTES = 2 * WAL_WRITE_BYTES_MAX;
 /**
  * A proposal shows in the backlog only once it is committed, and proposing is far cheaper than applying. So
@@ -119,7 +120,7 @@ export class ProposalWindow {
 
   tick(nowUs: number): void {
     const count = (this.appliedCount * BACKLOG_US) / Math.max(nowUs - this.tickUs, BACKLOG_US);
-    this.backlogEntries = Math.min(Math.max(count, BACKLOG_ENTRIES_MIN), WINDOW_ENTRIES_MAX);
+    this.backlogEntries = Math.min(Math.max(count, BACKLOG_ENTRIES_MIN), BACKLOG_ENTRIES_MAX);
     this.appliedCount = 0;
     this.tickUs = nowUs;
   }

@@ -212,13 +212,13 @@ for (const [budgetMib, applyBacklog, count] of [
   });
 }
 
-test('a fast member keeps what it applies in 15 ms in flight, until it slows down', () => {
+test('a fast member keeps up to 1,280 proposals in flight, until it slows down', () => {
   const member = new Member();
   member.send('a', 20_000);
   for (let i = 0; i < 8; i++) member.apply();
   member.time.advance(100);
   member.apply();
-  assert.equal(member.log.length, 615);
+  assert.equal(member.log.length, 1280);
   member.time.advance(200);
   member.apply();
   assert.equal(member.log.length, 512);
