@@ -161,6 +161,7 @@ const RARELY_USED = new Set([
   'node:crypto',
   'node:dns',
   'node:fs/promises',
+  'node:module',
   'node:os',
   'node:tls',
   'node:worker_threads',
@@ -178,6 +179,8 @@ function lazyRequire(bundle) {
 function runCached(name) {
   const { bun, deno } = process.versions;
   if (bun || deno) return false;
+  // Node 21 and 22.0 to 22.2 lack this function, and most of them zlib.crc32.
+  if (process.getBuiltinModule === undefined) return false;
   if (process.env.NODE_DISABLE_COMPILE_CACHE) return false;
   const file = `${name}.cjs`;
   const bundle = standalone?.assetPath(file) ?? join(__dirname, '..', 'dist', 'bin', file);

@@ -34,10 +34,10 @@ function npm(command, folder) {
   if (status !== 0) throw new Error(`npm ${command} failed in ${folder}:\n${stdout}`);
 }
 
-function pack(stage) {
+async function pack(stage) {
   const folder = mkdtempSync(join(tmpdir(), 'etcd-ts-package-'));
   try {
-    stage(folder);
+    await stage(folder);
     npm('pack', folder);
   } finally {
     rmSync(folder, { recursive: true });
@@ -57,7 +57,7 @@ function targetsOf(entry) {
   return typeof entry === 'string' ? [entry] : Object.values(entry).flatMap(targetsOf);
 }
 
-function stageClient(folder) {
+async function stageClient(folder) {
   const targets = [...new Set(targetsOf(CLIENT.exports))].filter((path) => !path.includes('*'));
   const bundles = targets.filter((path) => /\.[cm]js$/.test(path));
   const entries = targets.filter((path) => /\.d\.m?ts$/.test(path));
@@ -65,7 +65,16 @@ function stageClient(folder) {
   for (const path of [...bundles, ...declarations, 'LICENSE'])
     cpSync(join(ROOT, path), join(folder, path));
   cpSync(join(ROOT, 'packaging', 'client-readme.md'), join(folder, 'README.md'));
-  const libraries = librariesIn(bundles.map((path) => basename(path)));
+  const shipped = bundles.map((path) => basename(path));
+  // It imports esbuild, which a fresh clone has only after `npm run prepare`.
+  const { assertShipped, importsOf } = await import('./build/bundle-imports.mjs');
+  for (const bundle of bundles)
+    assertShipped(await importsOf(join(folder, bundle)), {
+      bundle,
+      artefact: CLIENT.name,
+      shipped,
+    });
+  const libraries = librariesIn(shipped);
   writeFileSync(join(folder, 'dist', 'bin', 'sbom.cdx.json'), sbomText(CLIENT, libraries));
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(CLIENT, undefined, 2)}\n`);
 }
@@ -73,5 +82,5 @@ function stageClient(folder) {
 mkdirSync(output, { recursive: true });
 // It builds the bundles and the declarations of both packages.
 npm('run prepare', ROOT);
-pack(stageServer);
-pack(stageClient);
+await pack(stageServer);
+await pack(stageClient);

@@ -36,6 +36,8 @@ const RECIPE = [
   'tools/build/web-buffer.mjs',
   'tools/build/web-messages.mjs',
   'tools/build/build-bundles.mjs',
+  'tools/build/bundle-imports.mjs',
+  'tools/build/builtin-modules.mjs',
   'tools/build/sbom.mjs',
   'package.json',
   'package-lock.json',

@@ -1,13 +1,14 @@
 // Bundles each program and library into one file under dist/bin/, so that it starts without loading
-// hundreds of modules. Each library is compiled into one bundle, which the others load. Only the
-// `dependencies` of package.json stay external.
+// hundreds of modules. Each library is compiled into one bundle, which the others load. No package
+// stays external, because the image and the executables have no node_modules.
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { isManualFile, MANUAL_PACK } from './build-manual.mjs';
+import { assertShipped, importsIn } from './bundle-imports.mjs';
 import { MANIFEST, ROOT } from './install.mjs';
-import { dependencies, librariesIn, licenseTexts, recordLibraries, sbomText } from './sbom.mjs';
+import { librariesIn, licenseTexts, recordLibraries, sbomText } from './sbom.mjs';
 import { WEB_MESSAGES, WITHOUT_WEBASSEMBLY } from './web-messages.mjs';
 
 const OUTPUT = join(ROOT, 'dist', 'bin');
@@ -28,6 +29,7 @@ const BUNDLES = {
   'embed.cjs': 'src/embed/etcd.ts',
   'inlined-files.cjs': 'src/host/node/inlined-files.ts',
   'yaml.cjs': 'node_modules/yaml/dist/index.js',
+  'jose.cjs': 'node_modules/jose/dist/webapi/index.js',
   'record-yaml.cjs': 'src/format/record-yaml.ts',
   's3-driver.cjs': 'src/host/node/backup/s3-driver.ts',
   'raft.cjs': 'src/raft/raft.ts',
@@ -36,7 +38,7 @@ const BUNDLES = {
 /** The bundles that bin/code-cache.js starts. */
 const CACHED = ['etcd.cjs', 'etcdctl.cjs', 'etcdutl.cjs'];
 /** These consist of third-party code and embedded files. */
-const UNMAPPED = ['inlined-files.cjs', 'yaml.cjs'];
+const UNMAPPED = ['inlined-files.cjs', 'yaml.cjs', 'jose.cjs'];
 const NOTICES = { sbom: 'sbom.cdx.json', licenses: 'LICENSES.txt' };
 
 export const BUNDLE_SETTINGS = {
@@ -87,8 +89,11 @@ const WITHOUT_KERBEROS = {
 };
 
 const TEXT_CODECS = 'tools/build/text-codecs.mjs';
+const BUILTIN_MODULES = 'tools/build/builtin-modules.mjs';
 const INLINED_FILES = separateBundle(/\/inlined-files\.js$/, './inlined-files.cjs');
 const YAML = separateBundle(/^yaml$/, './yaml.cjs');
+const JOSE = separateBundle(/^jose$/, './jose.cjs');
+const S3_DRIVER = separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs');
 const RECORD_YAML = separateBundle(/\/record-yaml\.js$/, './record-yaml.cjs');
 
 /** The libraries in all bundles, including the two that inlined-files.cjs holds as text. */
@@ -116,6 +121,8 @@ async function passwordWorkerLiteral() {
     metafile: true,
     write: false,
   });
+  const artefact = 'its worker thread';
+  assertShipped(importsIn(metafile), { bundle: 'password-worker', artefact, shipped: [] });
   recordLibraries('password-worker', metafile);
   // The license stays with the code when an application bundles the embedded server.
   const licenses = licenseTexts(librariesIn(['password-worker']));
@@ -166,6 +173,7 @@ async function settingsOf(name) {
       return {
         banner: { js: EMBED_BANNER },
         define: { 'import.meta.url': 'moduleUrl' },
+        inject: [BUILTIN_MODULES],
         // A second copy of the client would have its own EtcdError class.
         plugins: [
           separateBundle(/\/client\/client\.js$/, './client.cjs'),
@@ -200,7 +208,7 @@ async function settingsOf(name) {
         plugins: [BUILTINS_WITHOUT_REQUIRE, WITHOUT_KERBEROS],
       };
     case 'client.cjs':
-      return { inject: [TEXT_CODECS], plugins: [BUILTINS_WITHOUT_REQUIRE] };
+      return { inject: [TEXT_CODECS, BUILTIN_MODULES], plugins: [BUILTINS_WITHOUT_REQUIRE] };
     case 'raft.cjs':
       return { plugins: [BUILTINS_WITHOUT_REQUIRE] };
     default:
@@ -223,7 +231,6 @@ export async function buildBundle(name, { folder = OUTPUT, testPlugins = [] } = 
     entryPoints: [BUNDLES[name]],
     outfile,
     format: name.endsWith('.cjs') ? 'cjs' : 'esm',
-    external: Object.keys(MANIFEST.dependencies),
     metafile: true,
     // build.mjs adds the link to the map.
     sourcemap: UNMAPPED.includes(name) ? false : 'external',
@@ -231,8 +238,10 @@ export async function buildBundle(name, { folder = OUTPUT, testPlugins = [] } = 
     // Cached code cannot use import().
     supported: { 'dynamic-import': !CACHED.includes(name) },
     ...settings,
-    plugins: [...testPlugins, ...plugins, separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs')],
+    plugins: [...testPlugins, ...plugins, JOSE, S3_DRIVER],
   });
+  const shipped = Object.keys(BUNDLES);
+  assertShipped(importsIn(metafile), { bundle: name, artefact: 'dist/bin', shipped });
   if (folder === OUTPUT) recordLibraries(name, metafile);
   if (CACHED.includes(name)) escapeToAscii(outfile);
 }
@@ -244,7 +253,7 @@ export async function buildBundles({ onlyMissing }) {
   if (due.length === 0) return;
   await Promise.all(due.map((name) => buildBundle(name)));
   const libraries = bundledLibraries();
-  writeFileSync(join(OUTPUT, NOTICES.sbom), sbomText(MANIFEST, [...libraries, ...dependencies()]));
+  writeFileSync(join(OUTPUT, NOTICES.sbom), sbomText(MANIFEST, libraries));
   writeFileSync(join(OUTPUT, NOTICES.licenses), licenseTexts(libraries));
   // The package ships this folder, so it must not keep files of earlier builds.
   const current = [...names, ...Object.values(NOTICES), 'console', MANUAL_PACK];

@@ -20,7 +20,7 @@ const OVERRIDES = [
 ];
 
 export function installMissing() {
-  const names = Object.keys({ ...MANIFEST.dependencies, ...MANIFEST.devDependencies });
+  const names = Object.keys(MANIFEST.devDependencies);
   if (names.every((name) => existsSync(join(ROOT, 'node_modules', name)))) return;
   console.error('Installing the development dependencies; this can take a minute.');
   const command = existsSync(join(ROOT, 'node_modules')) ? 'install --no-save' : 'ci';

@@ -2,7 +2,7 @@
 // Both come from what esbuild put into each bundle, so they cannot lag behind the code.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MANIFEST, ROOT } from './install.mjs';
+import { ROOT } from './install.mjs';
 
 /** One file per bundle, because the build skips bundles that are current. */
 const RECORDS = join(ROOT, 'dist', 'libraries');
@@ -28,13 +28,6 @@ export function librariesIn(bundles) {
     }
   }
   return [...libraries.keys()].sort().map((purl) => libraries.get(purl));
-}
-
-/** The packages that npm installs next to etcd-ts. */
-export function dependencies() {
-  return Object.keys(MANIFEST.dependencies).map((name) =>
-    libraryAt(join(ROOT, 'node_modules', name)),
-  );
 }
 
 export function libraryAt(folder) {

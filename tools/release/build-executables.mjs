@@ -11,13 +11,13 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { isBuiltin } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { BUNDLE_SETTINGS, bundledLibraries } from '../build/build-bundles.mjs';
 import { MANUAL_PACK } from '../build/build-manual.mjs';
+import { assertShipped, importsIn, importsOf } from '../build/bundle-imports.mjs';
 import { MANIFEST, ROOT } from '../build/install.mjs';
-import { dependencies, licenseTexts, sbomText } from '../build/sbom.mjs';
+import { licenseTexts, sbomText } from '../build/sbom.mjs';
 
 const BUNDLES = join(ROOT, 'dist', 'bin');
 const POSTJECT = join(ROOT, 'node_modules', 'postject', 'dist', 'cli.js');
@@ -43,7 +43,7 @@ export async function buildExecutables(node, output, embedded = node.path) {
   } finally {
     rmSync(scratch, { recursive: true });
   }
-  const libraries = [...bundledLibraries(), ...dependencies(), nodeLibrary(node)];
+  const libraries = [...bundledLibraries(), nodeLibrary(node)];
   const own = { name: MANIFEST.name, text: readFileSync(join(ROOT, 'LICENSE'), 'utf8') };
   writeFileSync(join(output, 'LICENSES.txt'), licenseTexts([own, ...libraries]));
   writeFileSync(join(output, 'sbom.cdx.json'), sbomText(MANIFEST, libraries));
@@ -65,15 +65,7 @@ const FROM_ASSETS = {
 /** The program's bundle, and each module that it loads on demand with all that this needs. By name. */
 async function buildAssets(program, scratch) {
   const bundle = join(BUNDLES, `${program}.cjs`);
-  const { metafile } = await build({
-    ...BUNDLE_SETTINGS,
-    entryPoints: [bundle],
-    external: ['*'],
-    metafile: true,
-    write: false,
-  });
-  const [{ imports }] = Object.values(metafile.outputs);
-  const modules = new Set(imports.map(({ path }) => path).filter((path) => !isBuiltin(path)));
+  const modules = new Set(await importsOf(bundle));
   const assets = { [basename(bundle)]: bundle };
   if (program === 'etcd') {
     modules.add('./etcd-proxy.mjs');
@@ -81,12 +73,15 @@ async function buildAssets(program, scratch) {
   }
   for (const path of modules) {
     const outfile = join(scratch, `${basename(path)}.asset`);
-    await build({
+    const { metafile } = await build({
       ...BUNDLE_SETTINGS,
       stdin: { contents: `module.exports = require('${path}');`, resolveDir: BUNDLES },
       outfile,
       supported: { 'dynamic-import': false },
+      metafile: true,
     });
+    const artefact = `the executable ${program}`;
+    assertShipped(importsIn(metafile), { bundle: basename(path), artefact, shipped: [] });
     assets[basename(path)] = outfile;
   }
   return assets;

@@ -5,6 +5,7 @@ import { crc32, createGunzip, createInflateRaw, type ZlibOptions } from 'node:zl
 import type { DiskFile } from '../../../host/host.js';
 import { BackupError } from '../../../host/object-store.js';
 import { packingOf, unpackAdvice } from './packing.js';
+import { portableCrc32 } from './portable-crc32.js';
 import { onlyZipEntry } from './zip-entry.js';
 
 const CHUNK_BYTES = 262_144;
@@ -71,7 +72,7 @@ async function write({ to }: Unpacking, chunks: Chunks): Promise<number> {
   for await (const chunk of chunks) {
     to.writeNow(chunk, sizeBytes);
     sizeBytes += chunk.length;
-    crc = crc32(chunk, crc);
+    crc = (crc32 ?? portableCrc32)(chunk, crc);
   }
   return crc;
 }

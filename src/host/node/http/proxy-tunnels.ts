@@ -7,6 +7,7 @@
 import { connect, isIP, Socket } from 'node:net';
 import { unescape as percentDecode } from 'node:querystring';
 import { NetworkError } from '../../host.js';
+import { builtinModule } from '../builtin-module.js';
 import { socketLookup } from '../dns/host-lookup.js';
 import type { OpenTunnel, TunnelDone } from '../node-dial.js';
 import { bypassesProxy, proxyOf } from './proxy-settings.js';
@@ -34,7 +35,7 @@ export function proxyTunnels(environment: NodeJS.ProcessEnv): OpenTunnel | undef
 function openTunnel(proxy: URL, target: string, timeoutMs: number, done: TunnelDone): Socket {
   const socket = dialProxy(proxy);
   // Loading this module takes milliseconds, which a command without a proxy does not spend.
-  const request = process.getBuiltinModule('node:http').request({
+  const request = builtinModule('node:http').request({
     method: 'CONNECT',
     path: target,
     headers: { Host: target, ...authorizationOf(proxy) },
@@ -63,9 +64,7 @@ function dialProxy({ protocol, hostname, port }: URL): Socket {
   const servername = isIP(host) ? '' : host;
   const socket =
     protocol === 'https:'
-      ? process
-          .getBuiltinModule('node:tls')
-          .connect({ host, port: Number(port || 443), servername, lookup })
+      ? builtinModule('node:tls').connect({ host, port: Number(port || 443), servername, lookup })
       : connect({ host, port: Number(port || 80), allowHalfOpen: true, lookup });
   return socket.setNoDelay();
 }

@@ -4,6 +4,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { builtinModule } from '../builtin-module.js';
 import { TrustStore } from './trust-store.js';
 
 const BUNDLES = [
@@ -34,7 +35,7 @@ export function readCas(): readonly string[] {
 /** Node 22.15 and later also read the macOS keychain and the Windows certificate store. */
 function nodeCas(): readonly string[] {
   // A default import would load the module for every etcdctl command.
-  const tls = process.getBuiltinModule('node:tls');
+  const tls = builtinModule('node:tls');
   const { getCACertificates: get } = tls as { getCACertificates?: (type: string) => string[] };
   if (get !== undefined) return [...get('default'), ...get('system')];
   const options = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
