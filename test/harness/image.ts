@@ -68,8 +68,13 @@ const DOCKER_CAPABILITIES =
 
 /** The `skip` option of a test that runs the image. In CI, a missing requirement is a failure. */
 export function skipWithoutImages(): false | string {
+  return skipWithoutContainers() || requireTool('buildah');
+}
+
+/** The same for a container on a file system that the test assembles. */
+export function skipWithoutContainers(): false | string {
   const isRoot = process.platform === 'linux' && process.arch === 'x64' && process.getuid?.() === 0;
-  return requireTool('root on Linux x64', isRoot) || requireTool('buildah');
+  return requireTool('root on Linux x64', isRoot);
 }
 
 /** Blocks while this or another process builds. Both variants are cached until an input changes. */
@@ -163,12 +168,16 @@ export class Container {
     return Number(fs.readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1')) || undefined;
   }
 
+  /** The command line that runs `command` in this container. */
+  commandLine(command: readonly string[]): string[] {
+    const enter = ['nsenter', `--target=${this.pid}`, '--mount', '--uts', '--net', '--pid'];
+    return [...enter, ...this.confined(command)];
+  }
+
   /** Like `docker exec`. It fails until PID 1 has started its command. */
   async exec(command: readonly string[]): Promise<Result> {
-    const enter = [`--target=${this.pid}`, '--mount', '--uts', '--net', '--pid'];
-    const child = spawn('nsenter', [...enter, ...this.confined(command)], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    const [program = '', ...args] = this.commandLine(command);
+    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
     const [stdout, stderr, [status]] = await Promise.all([
       child.stdout.setEncoding('utf8').toArray(),
       child.stderr.setEncoding('utf8').toArray(),

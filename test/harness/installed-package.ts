@@ -5,9 +5,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { freePort, MemberProcess } from './member-process.js';
+import { MemberProcess } from './member-process.js';
 import { temporaryFolder } from './folders.js';
-import { IdentityProvider } from './identity-provider.js';
 import { buildAlone, ROOT } from './oracles.js';
 
 const TIMEOUT_MS = 400_000;
@@ -31,6 +30,18 @@ export function emptyProject(t: TestContext): string {
   const project = temporaryFolder(t, 'a project');
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
   return project;
+}
+
+/** A repository with the files of the working tree, including uncommitted changes. */
+export function unbuiltClone(t: TestContext): string {
+  const clone = temporaryFolder(t, 'clone');
+  run('git', ['init', '--quiet'], clone);
+  run('git', [`--work-tree=${ROOT}`, 'add', '--all'], clone);
+  const author = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
+  run('git', [...author, 'commit', '--quiet', '--no-gpg-sign', '--message=test'], clone);
+  // The default of Git for Windows, which .gitattributes must override.
+  run('git', ['-c', 'core.autocrlf=true', 'checkout', '--quiet', '.'], clone);
+  return clone;
 }
 
 /** The path of a tarball. All test files share them, until a file that they contain changes. */
@@ -82,55 +93,16 @@ export async function newMember(
   return member;
 }
 
-/** Runs the programs in `bin` with a YAML file, a password, OIDC and the console. Leaves etcd running. */
-export async function assertProgramsWork(t: TestContext, bin: string): Promise<MemberProcess> {
+/** Shows that an installer has linked the launchers in `bin` to their bundles. Leaves etcd running. */
+export async function assertProgramsStart(t: TestContext, bin: string): Promise<MemberProcess> {
   const member = await newMember(t, join(bin, 'etcd'));
-  const provider = new IdentityProvider(await freePort());
-  t.after(() => provider.stop());
-  await provider.start();
-  const config = [
-    'name: from-yaml',
-    `data-dir: ${member.dataDir}`,
-    `listen-client-urls: ${member.clientUrl}`,
-    `advertise-client-urls: ${member.clientUrl}`,
-    `listen-peer-urls: ${member.peerUrl}`,
-    'enable-grpc-gateway: true',
-    `oidc-issuer: ${provider.issuer}`,
-    'oidc-audience: etcd',
-    'oidc-allow-root: true',
-  ];
-  writeFileSync(`${member.dataDir}.yaml`, config.join('\n'));
-  await member.start([`--config-file=${member.dataDir}.yaml`]);
+  await member.start();
+  const flags = [`--endpoints=${member.clientUrl}`, '--dial-timeout=60s', '--command-timeout=60s'];
   const etcdctl = (...args: string[]): string =>
-    run(
-      join(bin, 'etcdctl'),
-      [`--endpoints=${member.clientUrl}`, '--dial-timeout=60s', '--command-timeout=60s', ...args],
-      bin,
-    );
-  assert.match(member.logText, /"name":"from-yaml"/);
+    run(join(bin, 'etcdctl'), [...flags, ...args], bin);
   assert.equal(etcdctl('put', 'a', 'b'), 'OK\n');
   assert.equal(etcdctl('get', 'a'), 'a\nb\n');
-  assert.equal(etcdctl('user', 'add', 'root:secret'), 'User root created\n');
-  etcdctl('snapshot', 'save', `${member.dataDir}.db`);
-  assert.match(etcdctl('snapshot', 'status', `${member.dataDir}.db`), /^\w+, 2, /);
-  etcdctl('auth', 'enable');
-  const headers = { authorization: await provider.tokenFor('root') };
-  const disabled = await fetch(`${member.clientUrl}/v3/auth/disable`, {
-    method: 'POST',
-    headers,
-    body: '{}',
-  });
-  assert.equal(disabled.status, 200, await disabled.text());
-  assert.match(await (await fetch(`${member.clientUrl}/console/`)).text(), /console\.js/);
-  const manual = await (await fetch(`${member.clientUrl}/console/manual.json`)).json();
-  assert.match(manual.texts['docs/README.md'], /^# etcd-ts manual/);
+  assert.equal((await fetch(`${member.clientUrl}/console/manual.css`)).status, 200);
   assert.match(run(join(bin, 'etcdutl'), ['version'], bin), /etcdutl version: 3\.7/);
-  // The member is not an S3 server, but its response shows that the S3 driver has loaded.
-  const list = ['backup', 'list', `s3://bucket?endpoint=${member.clientUrl}`];
-  const aws = ['AWS_ACCESS_KEY_ID=a', 'AWS_SECRET_ACCESS_KEY=b', 'AWS_EC2_METADATA_DISABLED=true'];
-  assert.throws(
-    () => run('/usr/bin/env', ['-u', 'AWS_PROFILE', ...aws, join(bin, 'etcdutl'), ...list], bin),
-    /cannot list .*\(HTTP 404\)/,
-  );
   return member;
 }

@@ -19,22 +19,16 @@ const ENTRY_POINT = '#!/bin/sh\ncommand -v -- "$1" > /dev/null || set -- node "$
 const output = (command: string, ...args: readonly string[]): string =>
   execFileSync(command, args, { encoding: 'utf8', cwd: ROOT }).trim();
 
-export function createStandInBase(buildah: (...args: string[]) => string, name = ''): void {
-  const container = buildah('from', 'scratch');
-  const rootfs = buildah('mount', container);
-  const copy = (source: string, target = source): void =>
-    fs.cpSync(fs.realpathSync(source), join(rootfs, target), { recursive: true });
-  const node = nodeBinary(/node:(\d+)/.exec(name)?.[1]);
+function copyInto(rootfs: string, source: string, target = source): void {
+  fs.cpSync(fs.realpathSync(source), join(rootfs, target), { recursive: true });
+}
+
+/** A file system with a shell, the basic programs and the shared libraries of `node`, but without Node. */
+export function writeMinimalRoot(rootfs: string, node: string): void {
   const programs = PROGRAMS.map((program) => `/bin/${program}`);
   const libraries = output('ldd', node, ...programs).match(/\/\S+(?= \(0x)/g) ?? [];
-  for (const library of new Set(libraries)) copy(library);
-  for (const program of programs) copy(program, `/usr${program}`);
-  copy(node, '/usr/local/bin/node');
-  copy(
-    dirname(dirname(fs.realpathSync(output('sh', '-c', 'command -v npm')))),
-    '/usr/local/lib/npm',
-  );
-  fs.symlinkSync('../lib/npm/bin/npm-cli.js', join(rootfs, 'usr/local/bin/npm'));
+  for (const library of new Set(libraries)) copyInto(rootfs, library);
+  for (const program of programs) copyInto(rootfs, program, `/usr${program}`);
   fs.symlinkSync('usr/bin', join(rootfs, 'bin'));
   for (const folder of ['etc', 'root', 'tmp', 'var/lib']) {
     fs.mkdirSync(join(rootfs, folder), { recursive: true });
@@ -43,6 +37,17 @@ export function createStandInBase(buildah: (...args: string[]) => string, name =
   const users = 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n';
   fs.writeFileSync(join(rootfs, 'etc/passwd'), users);
   fs.writeFileSync(join(rootfs, 'etc/group'), 'root:x:0:\nnode:x:1000:\n');
+}
+
+export function createStandInBase(buildah: (...args: string[]) => string, name = ''): void {
+  const container = buildah('from', 'scratch');
+  const rootfs = buildah('mount', container);
+  const node = nodeBinary(/node:(\d+)/.exec(name)?.[1]);
+  writeMinimalRoot(rootfs, node);
+  copyInto(rootfs, node, '/usr/local/bin/node');
+  const npm = dirname(dirname(fs.realpathSync(output('sh', '-c', 'command -v npm'))));
+  copyInto(rootfs, npm, '/usr/local/lib/npm');
+  fs.symlinkSync('../lib/npm/bin/npm-cli.js', join(rootfs, 'usr/local/bin/npm'));
   fs.writeFileSync(join(rootfs, 'usr/local/bin/docker-entrypoint.sh'), ENTRY_POINT, {
     mode: 0o755,
   });
@@ -62,8 +67,9 @@ export function npmVolumes(scratch: string): string[] {
 /** tools/testing/nodes.mjs is not part of the build, so it runs in a process of its own. */
 function nodeBinary(major = ''): string {
   const script = `const { VERSIONS, binOf, installNodes } = await import('./tools/testing/nodes.mjs');
-    await installNodes();
-    console.log(binOf(VERSIONS.find((version) => version.startsWith('${major}.'))));`;
+    const version = VERSIONS.find((one) => one.startsWith('${major}.'));
+    await installNodes([version]);
+    console.log(binOf(version));`;
   const lines = output(process.execPath, '--input-type=module', '--eval', script).split('\n');
   const path = join(lines.at(-1) ?? '', 'node');
   assert.ok(fs.existsSync(path), `tools/testing/nodes.mjs does not install Node ${major}`);

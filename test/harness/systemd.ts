@@ -17,8 +17,14 @@ import { run } from './own-namespaces.js';
 const SYSTEMD = '/lib/systemd/systemd';
 export const UNITS = '/etc/systemd/system';
 
-/** Runs a script in a container, and returns its output or throws. `pid` is that of its systemd. */
-export type Shell = ((script: string) => string) & { readonly pid: string };
+/** Runs a script in a container, and returns its output or throws. */
+export interface Shell {
+  (script: string): string;
+  /** Of the container's systemd. */
+  readonly pid: string;
+  /** The start of a command line that runs a program in the container. */
+  readonly enter: readonly string[];
+}
 
 const SETUP = `
 mount -t tmpfs -o mode=755 tmpfs /mnt; cd /mnt
@@ -57,14 +63,19 @@ export function skipWithoutSystemd(): false | string {
 }
 
 /** The script `prepare` runs before the boot, in the directory that becomes the root. It may extend `$units`. */
-export async function bootSystemd(t: TestContext, prepare = ''): Promise<Shell> {
+export async function bootSystemd(
+  t: TestContext,
+  prepare = '',
+  { sharesNetwork = false } = {},
+): Promise<Shell> {
   const cgroup = join(cgroup2Mount() ?? '', `etcd-systemd-${randomUUID()}`);
   mkdirSync(cgroup);
-  const namespaces = ['--mount', '--pid', '--net', '--uts', '--ipc', '--cgroup'];
+  const network = sharesNetwork ? [] : ['--net'];
+  const namespaces = ['--mount', '--pid', ...network, '--uts', '--ipc', '--cgroup'];
   const unshare = ['unshare', ...namespaces, '--fork', '--kill-child'];
   const command = [...unshare, 'sh', '-ec', SETUP, 'sh', ROOT, process.execPath, prepare];
-  const enter = `echo $$ > ${cgroup}/cgroup.procs && exec "$@"`;
-  const child = spawn('sh', ['-c', enter, 'sh', ...command], {
+  const joinCgroup = `echo $$ > ${cgroup}/cgroup.procs && exec "$@"`;
+  const child = spawn('sh', ['-c', joinCgroup, 'sh', ...command], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const exited = once(child, 'exit');
@@ -82,14 +93,15 @@ export async function bootSystemd(t: TestContext, prepare = ''): Promise<Shell> 
     return pid;
   });
   assert.ok(pid !== undefined, 'systemd did not start');
+  const path = 'PATH=/usr/local/bin:/usr/bin:/usr/sbin';
+  const enter = [`--target=${pid}`, ...namespaces, 'env', '-i', path];
   const sh = (script: string): string => {
-    const path = 'PATH=/usr/local/bin:/usr/bin:/usr/sbin';
-    const args = [`--target=${pid}`, ...namespaces, 'env', '-i', path, 'sh', '-ec', script];
+    const args = [...enter, 'sh', '-ec', script];
     const { status, stdout, stderr } = spawnSync('nsenter', args, { encoding: 'utf8' });
     const log = `/proc/${pid}/root/log`;
     const tail = existsSync(log) ? readFileSync(log, 'utf8').slice(-2000) : '';
     assert.equal(status, 0, `${script}\n${stdout}${stderr}\n${tail}`);
     return stdout.trim();
   };
-  return Object.assign(sh, { pid });
+  return Object.assign(sh, { pid, enter: ['nsenter', ...enter] });
 }

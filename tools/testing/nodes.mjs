@@ -11,6 +11,8 @@ const FOLDER = join(ROOT, '.nodes', 'node_modules');
 export const RELEASE_VERSION = '24.24.0';
 /** The oldest that `engines` in package.json allows. */
 export const OLDEST_VERSION = '20.19.0';
+/** The first release of each later line. `engines` admits the odd lines too. */
+export const FIRST_VERSIONS = ['21.0.0', '22.0.0', '23.0.0', '24.0.0', '25.0.0', '26.0.0'];
 export const VERSIONS = ['22.24.0', RELEASE_VERSION, '26.15.1'];
 
 const PLATFORM = `${process.platform}-${process.arch}`;

@@ -76,13 +76,6 @@ test('the default command serves a published port', options, async (t) => {
   await call('put');
   await assertHealthy(container);
   assert.equal(fs.readFileSync(`/proc/${container.pid}/comm`, 'utf8'), 'etcd\n');
-  // Hashing a password and parsing YAML load libraries.
-  assert.equal(
-    (await container.exec(['etcdctl', 'user', 'add', 'a:b'])).stdout,
-    'User a created\n',
-  );
-  const yaml = 'echo "name: [" > /tmp/yaml; etcd --config-file /tmp/yaml';
-  assert.match((await container.exec(['sh', '-c', yaml])).stderr, /yaml: line 2/);
   const { texts } = await (await fetch(`${OUTSIDE}/console/manual.json`)).json();
   for (const path of ['docs/operating/DISASTER_RECOVERY.md', 'test/interop/differences.yaml'])
     assert.equal((await container.exec(['cat', `/opt/etcd/${path}`])).stdout, texts[path]);

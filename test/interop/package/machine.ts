@@ -31,11 +31,15 @@ cp -a /etc/alternatives /etc/login.defs etc/
 ln -s /run var/run`;
 
 /** `packages` are paths on this machine. */
-export async function bootMachine(t: TestContext, packages: readonly string[]): Promise<Shell> {
+export async function bootMachine(
+  t: TestContext,
+  packages: readonly string[],
+  options: { sharesNetwork?: boolean } = {},
+): Promise<Shell> {
   const mounts = packages.map(
     (path) => `to=root/$(basename '${path}'); touch $to; mount --bind -o ro '${path}' $to`,
   );
-  const sh = await bootSystemd(t, [PREPARE, ...mounts].join('\n'));
+  const sh = await bootSystemd(t, [PREPARE, ...mounts].join('\n'), options);
   sh('systemctl start systemd-journald');
   return sh;
 }

@@ -8,7 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { temporaryFolder } from '../../harness/folders.js';
 import {
-  assertProgramsWork,
+  assertProgramsStart,
   BUN,
   BUN_VERSION,
   emptyProject,
@@ -16,6 +16,7 @@ import {
   npmInstall,
   run,
   tarball,
+  unbuiltClone,
 } from '../../harness/installed-package.js';
 import { ROOT } from '../../harness/oracles.js';
 
@@ -32,18 +33,6 @@ console.log(typeof Client, typeof startEtcd, typeof Raft);
 // `npm test` exports its own paths and settings, which a user's shell does not have.
 for (const name of Object.keys(process.env)) {
   if (/^npm_(?!config_(cafile|cache|registry)$)/.test(name)) delete process.env[name];
-}
-
-/** A repository with the files of the working tree, including uncommitted changes. */
-function unbuiltClone(t: TestContext): string {
-  const clone = temporaryFolder(t, 'clone');
-  run('git', ['init', '--quiet'], clone);
-  run('git', [`--work-tree=${ROOT}`, 'add', '--all'], clone);
-  const author = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
-  run('git', [...author, 'commit', '--quiet', '--no-gpg-sign', '--message=test'], clone);
-  // The default of Git for Windows, which .gitattributes must override.
-  run('git', ['-c', 'core.autocrlf=true', 'checkout', '--quiet', '.'], clone);
-  return clone;
 }
 
 /** Puts a package's programs first on the PATH until the test ends, with a Node that npm 12 supports. */
@@ -67,7 +56,7 @@ async function assertInstallsLocally(t: TestContext, ...args: string[]): Promise
 }
 
 async function assertProjectWorks(t: TestContext, project: string): Promise<void> {
-  await assertProgramsWork(t, join(project, 'node_modules', '.bin'));
+  await assertProgramsStart(t, join(project, 'node_modules', '.bin'));
   writeFileSync(join(project, 'app.ts'), CONSUMER);
   run('node', [join(ROOT, 'node_modules/typescript/bin/tsc'), '--strict', 'app.ts'], project);
   assert.equal(run('node', ['app.js'], project), 'function function function\n');
@@ -77,7 +66,7 @@ async function assertProjectWorks(t: TestContext, project: string): Promise<void
 async function installGlobally(t: TestContext, args: string[], cwd: string): Promise<boolean> {
   const prefix = realpathSync(temporaryFolder(t, 'prefix'));
   npmInstall(['--global', '--omit=dev', `--prefix=${prefix}`, ...args], cwd);
-  await assertProgramsWork(t, join(prefix, 'bin'));
+  await assertProgramsStart(t, join(prefix, 'bin'));
   return realpathSync(join(prefix, 'bin', 'etcd')).startsWith(prefix);
 }
 

@@ -9,7 +9,7 @@ import { buildSync } from 'esbuild';
 import { startServer } from '../../harness/built-server.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import {
-  assertProgramsWork,
+  assertProgramsStart,
   emptyProject,
   newMember,
   npmInstall,
@@ -17,6 +17,8 @@ import {
   tarball,
 } from '../../harness/installed-package.js';
 import { ROOT } from '../../harness/oracles.js';
+import { npmArtefact } from './tour/artefacts.js';
+import { skipWithoutTour, runTour } from './tour/tour.js';
 
 const UNTYPED = `
 import { Client } from 'etcd-ts/client';
@@ -136,8 +138,11 @@ test('the package works in an empty project', async (t) => {
     return run('node', [name], project);
   };
 
+  await t.test('the tour', { skip: skipWithoutTour() }, async (t) => {
+    await runTour(t, await npmArtefact(t, project, process.execPath));
+  });
   await t.test('programs', async (t) => {
-    await assertProgramsWork(t, join(modules, '.bin'));
+    await assertProgramsStart(t, join(modules, '.bin'));
     const npx = ['--offline', '--no', '--', 'etcd-ts', '--version'];
     assert.match(run('npx', npx, project), /etcd Version: 3\.7/);
   });
@@ -157,13 +162,6 @@ test('the package works in an empty project', async (t) => {
   await t.test('tracing needs no peer dependency, and finds an SDK in another folder', (t) => {
     assert.equal(existsSync(join(modules, '@opentelemetry', 'api')), false);
     return assertTracingStarts(t, etcd);
-  });
-  await t.test('the dependency is loaded from node_modules', () => {
-    for (const bundle of ['etcd.cjs', 'embed.cjs']) {
-      const code = readFileSync(join(modules, 'etcd-ts/dist/bin', bundle), 'utf8');
-      assert.match(code, /(require|import)\("jose"\)/);
-      assert.doesNotMatch(code, /node_modules\/jose/);
-    }
   });
   await t.test('the installation has at most 20 MB, and no code cache or source map', () => {
     assert.ok(diskBytes(modules) <= 20e6, `${diskBytes(modules)} bytes`);
@@ -193,7 +191,7 @@ test('the package works in an empty project', async (t) => {
   await t.test('each library ships once, and is in the SBOM with its license', () => {
     const read = (name) => readFileSync(join(modules, 'etcd-ts/dist/bin', name), 'utf8');
     const { components } = JSON.parse(read('sbom.cdx.json'));
-    const installed = readdirSync(modules).filter((name) => !/^(\.|etcd-ts$)/.test(name));
+    assert.deepEqual(readdirSync(modules), ['.bin', '.package-lock.json', 'etcd-ts']);
     const licensed = read('LICENSES.txt')
       .match(/^# .*/gm)
       .join()
@@ -204,13 +202,12 @@ test('the package works in an empty project', async (t) => {
         ([path, one]) => path.endsWith(`node_modules/${name}`) && one.version === version,
       );
       assert.deepEqual(licenses, [{ license: { id: locked[1].license } }]);
-      assert.ok(installed.includes(name) || licensed.includes(name), name);
+      assert.ok(licensed.includes(name), name);
       // The programs share one copy of `diff` and of `yaml`, and the console's browser code has another.
-      const copies = properties.length + Number(installed.includes(name));
-      assert.equal(copies, ['diff', 'yaml'].includes(name) ? 2 : 1, name);
+      assert.equal(properties.length, ['diff', 'yaml'].includes(name) ? 2 : 1, name);
     }
     const names = components.map(({ name }) => name);
-    for (const name of [...installed, '@aws-sdk/client-s3', 'bcryptjs', 'preact', 'agent-base'])
+    for (const name of ['jose', '@aws-sdk/client-s3', 'bcryptjs', 'preact', 'agent-base'])
       assert.ok(names.includes(name), name);
   });
 });

@@ -8,7 +8,7 @@ import { startProxy } from '../../harness/proxy-process.js';
 import { findCondaProgram } from '../../harness/conda-programs.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import {
-  assertProgramsWork,
+  assertProgramsStart,
   MANIFEST,
   newMember,
   releaseFolder,
@@ -53,7 +53,7 @@ test('the standalone executables need no Node', async (t) => {
   symlinkSync(run('sh', ['-c', 'command -v flock'], bin).trim(), join(bin, 'flock'));
   process.env.PATH = bin;
 
-  const member = await assertProgramsWork(t, bin);
+  const member = await assertProgramsStart(t, bin);
   const etcdctl = (endpoint: string, ...args: string[]): string =>
     run(
       'etcdctl',
@@ -62,7 +62,7 @@ test('the standalone executables need no Node', async (t) => {
     );
 
   for (const kind of ['gateway', 'grpc-proxy'] as const) {
-    await t.test(kind, async (t) => {
+    await t.test(`${kind} survives SIGHUP`, async (t) => {
       const endpoints = [`127.0.0.1:${member.clientPort}`];
       const proxy = await startProxy(t, 'etcd', { kind, endpoints });
       process.kill(proxy.pid, 'SIGHUP');
@@ -74,16 +74,6 @@ test('the standalone executables need no Node', async (t) => {
     second.spawn([`--data-dir=${member.dataDir}`]);
     await second.untilLogged(/locked by another process/, 60_000);
   });
-  await t.test('a snapshot is saved, restored and served with tracing', async (t) => {
-    const restored = await newMember(t, 'etcd');
-    etcdctl(member.clientUrl, 'snapshot', 'save', 'backup.db');
-    run('etcdutl', ['snapshot', 'restore', 'backup.db', `--data-dir=${restored.dataDir}`], bin);
-    await restored.start([
-      '--enable-distributed-tracing',
-      `--distributed-tracing-address=unix:${bin}/none`,
-    ]);
-    assert.equal(etcdctl(restored.clientUrl, 'get', 'a'), 'a\nb\n');
-  });
   await t.test('etcdctl keeps a code cache, and loads its other bundles without one too', () => {
     const put = ['put', 'cached', ''];
     process.env.NODE_COMPILE_CACHE = bin;
@@ -93,16 +83,8 @@ test('the standalone executables need no Node', async (t) => {
       /^etcdctl-put-/,
     );
     process.env.NODE_DISABLE_COMPILE_CACHE = '1';
+    etcdctl(member.clientUrl, 'snapshot', 'save', 'backup.db');
     assert.match(etcdctl(member.clientUrl, 'snapshot', 'status', 'backup.db'), /3\.7/);
   });
-  await t.test('authentication', () => {
-    etcdctl(member.clientUrl, 'auth', 'enable');
-    const get = (user: string): string => etcdctl(member.clientUrl, `--user=${user}`, 'get', 'a');
-    assert.equal(get('root:secret'), 'a\nb\n');
-    assert.throws(() => get('root:wrong'), /authentication failed/);
-  });
   assert.deepEqual(await member.stop(), { code: null, signal: 'SIGTERM' });
-  for (const line of member.logText.trim().split('\n')) {
-    assert.match(JSON.parse(line).caller, /^\S+:\d+$/);
-  }
 });

@@ -2,14 +2,16 @@
 // executable. Usage, as root on x64: node dist/test/interop/release/arm64.js RELEASE_FOLDER
 
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { startCluster } from '../../harness/cluster-processes.js';
 import { temporaryFolder } from '../../harness/folders.js';
-import { assertProgramsWork, MANIFEST } from '../../harness/installed-package.js';
+import { MANIFEST } from '../../harness/installed-package.js';
 import { openClient } from '../../harness/open-client.js';
 import { outputOf } from '../../harness/program-output.js';
+import { standaloneArtefact } from '../package/tour/artefacts.js';
+import { runTour } from '../package/tour/tour.js';
 import { type Buildah, useOwnBuildah } from './registry.js';
 
 const release = resolve(process.argv[2] ?? assert.fail('name the folder of the release'));
@@ -66,7 +68,9 @@ test('the arm64 build', async (t) => {
   assert.deepEqual(binaries.map(archOf), ['x64', 'arm64', 'arm64']);
 
   await t.test('the executables work', async (t) => {
-    await assertProgramsWork(t, emulated);
+    copyFileSync(join(arm64, 'LICENSES.txt'), join(emulated, 'LICENSES.txt'));
+    const others = [arm64, '/usr/bin/qemu-aarch64-static', '/usr/aarch64-linux-gnu'];
+    await runTour(t, await standaloneArtefact(t, emulated, others));
   });
 
   await t.test('a cluster of both architectures has equal data', async (t) => {
