@@ -1,3 +1,5 @@
+// The build's check that a bundle loads only what ships with it.
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,5 @@
+// The fallback for zlib.crc32, compared with it.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
