@@ -9,6 +9,7 @@ fi
 case $1 in remove | purge | 0) ;; *) exit 0 ;; esac
 rm -f /usr/lib/systemd/system/etcd.service.d/etcd-ts-link.conf
 rm -rf /var/cache/etcd-ts
+if [ "$1" = 0 ] && [ -L /var/lib/etcd.rpmsave ]; then mv -nT /var/lib/etcd.rpmsave /var/lib/etcd; fi
 
 if [ "$1" != remove ]; then
   # A link that still has a target enables the unit of another installation.

@@ -43,3 +43,10 @@ if [ -z "$2" ] && had_etcd; then
   mkdir -p $state
   echo ETCDTS_REQUIRE_DATA_DIR=true > $state/environment
 fi
+
+# rpm looks up the owner of /var/lib/etcd before it runs postinstall.sh.
+if [ "$1" = 1 ]; then
+  getent group etcd > /dev/null || groupadd --system etcd
+  getent passwd etcd > /dev/null ||
+    useradd --system --gid etcd --home-dir /var/lib/etcd --shell /usr/sbin/nologin etcd
+fi

@@ -70,17 +70,17 @@ async function packExecutables(node, { arch, path }, output) {
     await buildExecutables(node, join(staging, folder), path);
     const args = ['-czf', `../${folder}.tar.gz`, '--owner=0', '--group=0', folder];
     execFileSync('tar', args, { cwd: staging });
-    const packages = packLinuxPackages({ arch, executables: join(staging, folder), output });
+    const packages = packLinuxPackages({ arch, node, executables: join(staging, folder), output });
     return [`${folder}.tar.gz`, ...packages];
   } finally {
     rmSync(staging, { recursive: true });
   }
 }
 
-function packOwnLinuxPackages(output) {
+function packOwnLinuxPackages(node, output) {
   const arch = ownLinuxArchitecture();
   if (arch !== undefined && hasGo())
-    return packLinuxPackages({ arch, executables: output, output });
+    return packLinuxPackages({ arch, node, executables: output, output });
   console.error('release: skipping the deb and the rpm, which need Go and Linux on x64 or arm64');
   return [];
 }
@@ -123,7 +123,7 @@ try {
     for (const target of targets) names.push(...(await packExecutables(node, target, output)));
   } else {
     names.push(...(await buildExecutables(node, output)));
-    names.push(...packOwnLinuxPackages(output));
+    names.push(...packOwnLinuxPackages(node, output));
   }
   writeChecksums(output, names);
   for (const name of [...names, 'SHA256SUMS']) console.log(join(output, name));

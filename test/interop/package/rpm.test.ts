@@ -2,9 +2,10 @@
 // Another has Go etcd with the paths, unit settings and removal script of Fedora's and PGDG's packages.
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { MANIFEST, releaseFolder } from '../../harness/installed-package.js';
+import { MANIFEST, releaseFolder, run } from '../../harness/installed-package.js';
 import { findOracles } from '../../harness/oracles.js';
 import { requireTool } from '../../harness/required-tools.js';
 import { skipWithoutSystemd } from '../../harness/systemd.js';
@@ -13,7 +14,7 @@ import { assertStartRefused, bootMachine, manualCommand, property, RPM } from '.
 const skip =
   skipWithoutSystemd() || requireTool('go') || requireTool('rpmbuild') || requireTool('dnf');
 
-const BASE = `Provides: /bin/sh coreutils grep shadow-utils util-linux system-release
+const BASE = `Provides: /bin/sh coreutils glibc-common grep shadow-utils util-linux system-release
 Provides: libc.so.6(GLIBC_2.28)(64bit) libstdc++.so.6()(64bit)
 %description
 %files`;
@@ -52,11 +53,45 @@ async function bootWithRpm(t, files = []) {
   return sh;
 }
 
+/** The findings of rpmlint that are intended, or that are due to its default settings. */
+const ACCEPTED = [
+  // Only the service may read its data, and only root its settings.
+  /^non-standard-(uid|gid|dir-perm) \/var\/lib\/etcd /,
+  /^non-readable \/etc\/default\/etcd /,
+  // The scripts keep the files of an earlier etcd, and remove their own.
+  /^dangerous-command-in-%(pre cp|post install|postun (rm|mv)|preun mv)$/,
+  // The release workflow sets the URL, and attests the checksums.
+  /^no-(url-tag|signature)$/,
+  /^no-manual-page-for-binary /,
+  // Fedora no longer uses it.
+  /^no-group-tag$/,
+  // It has no list of licenses, takes `-ts` for a language, and needs file types that nFPM omits.
+  /^(invalid-license [\w.-]+|no-dependency-on locales-ts|no-binary|only-non-binary-in-usr-lib)$/,
+];
+
+test("the rpm follows Fedora's guidelines", { skip: skip || requireTool('rpmlint') }, () => {
+  const query = (...args) => run('rpm', ['-qp', ...args, RPM], releaseFolder());
+  assert.match(query('--licensefiles'), /^\/usr\/share\/licenses\/etcd-ts\/LICENSES.txt$/m);
+  assert.match(query('--docfiles'), /README.md/);
+  assert.match(query('--qf', '%{license}'), /^Apache-2.0 AND .*MIT AND Unicode-3.0/);
+  for (const name of ['nodejs', 'openssl', 'nodejs-jose'])
+    assert.match(query('--provides'), new RegExp(`^bundled\\(${name}\\) = [\\d.]+$`, 'm'));
+  assert.match(query('--requires'), /^\/bin\/sh$/m);
+  assert.match(query('-lv'), /^drwx------ .* etcd +etcd .* \/var\/lib\/etcd$/m);
+  const { stdout } = spawnSync('rpmlint', [join(releaseFolder(), RPM)], { encoding: 'utf8' });
+  assert.match(stdout, /1 packages and 0 specfiles checked/);
+  const findings = Array.from(stdout.matchAll(/: [EW]: (.*)/g), ([, text]) => text);
+  assert.deepEqual(
+    findings.filter((text) => !ACCEPTED.some((one) => one.test(text))),
+    [],
+  );
+});
+
 test('the rpm on a new machine', { skip }, async (t) => {
   const sh = await bootWithRpm(t);
 
   await t.test('it installs the programs, completions and the manual, and starts nothing', () => {
-    sh(`rpm -i /root/${RPM}; rpm --verify etcd-ts`);
+    assert.doesNotMatch(sh(`rpm -i /root/${RPM} 2>&1; rpm --verify etcd-ts`), /warning/);
     assert.equal(property(sh, 'ActiveState'), 'inactive');
     assert.equal(property(sh, 'UnitFileState'), 'disabled');
     assert.equal(sh('etcd --version | tail -1'), `etcd-ts Release: ${MANIFEST.version}`);
@@ -92,6 +127,13 @@ test('the rpm on a new machine', { skip }, async (t) => {
     assert.equal(left, '/etc/default/etcd.rpmsave');
     assert.equal(sh('stat -c %U /var/lib/etcd/default.etcd/member/snap/db'), 'etcd');
   });
+});
+
+test('the rpm leaves a linked data directory as it is', { skip }, async (t) => {
+  const sh = await bootWithRpm(t);
+  sh('install -d -m 750 /srv/data/member; chmod 750 /srv/data; ln -s /srv/data /var/lib/etcd');
+  sh(`rpm -i /root/${RPM}; rpm --reinstall /root/${RPM}; rpm -e etcd-ts`);
+  assert.equal(sh('stat -c "%a %U" /var/lib/etcd/ /var/lib/etcd/member'), '750 root\n750 root');
 });
 
 test("replacing the distribution's rpm", { skip }, async (t) => {
