@@ -50,7 +50,7 @@ function header(): string[] {
   const labels: Record<number, string> = { 1: 'equal', [FACTOR_MAX]: `≥ ${FACTOR_MAX}×` };
   return [
     text('← Go etcd is better', MARGIN, 28, COLORS.loss, heading),
-    text('Grey: within the noise', WIDTH / 2, 28, COLORS.level, 'text-anchor="middle"'),
+    text('Grey: level', WIDTH / 2, 28, COLORS.level, 'text-anchor="middle"'),
     text('etcd-ts is better →', WIDTH - MARGIN, 28, COLORS.win, `${heading} text-anchor="end"`),
     ...atTicks((x, factor) =>
       text(labels[factor] ?? `${factor}×`, x, 54, COLORS.text, 'text-anchor="middle"'),
