@@ -40,6 +40,8 @@ export interface StreamOptions extends CallOptions {
   readonly tried?: Tried;
   /** The owner reopens the stream: on an unhealthy endpoint it ends with Unavailable. */
   readonly failsFast?: boolean;
+  /** Its endpoint was removed, and the owner should reopen it soon. By default it ends with Unavailable. */
+  readonly onRemoved?: () => void;
 }
 
 export interface CallPort {

@@ -32,6 +32,8 @@ import type { ClientStatus } from '../calls/etcd-error.js';
 const PATH = '/etcdserverpb.Watch/Watch';
 /** New tokens that a watch tries before it has begun: two members may have lost theirs. */
 const TOKENS_MAX = 2;
+/** How long a watch waits for the progress of a removed endpoint. */
+const LEAVING_MS = 1000;
 const PROGRESS = encodeWatchRequest(
   newWatchRequest({ progressRequest: newWatchProgressRequest() }),
 );
@@ -91,6 +93,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
   private isVerifying = false;
   private readonly tried: Tried = new Set();
   private isQuiet = true;
+  private isLeaving = false;
   private timer: TimerHandle | undefined = undefined;
 
   constructor(
@@ -143,7 +146,10 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
 
   private open(): void {
     const number = ++this.streamNumber;
-    const options = { ...this.options, tried: this.tried, failsFast: true };
+    const onRemoved = (): void => {
+      if (number === this.streamNumber) this.leave();
+    };
+    const options = { ...this.options, tried: this.tried, failsFast: true, onRemoved };
     const stream = this.port.stream(PATH, options, {
       onMessage: (message) => {
         if (number === this.streamNumber && !this.isOver) this.receive(message);
@@ -183,7 +189,16 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
     return this.port.renewsToken(status, !this.hasBegun && this.refusedTokens++ >= TOKENS_MAX);
   }
 
+  /** It asks for progress first, or a compaction since its last event would end it on the next endpoint. */
+  private leave(): void {
+    if (this.isLeaving) return;
+    this.isLeaving = true;
+    this.timer?.cancel();
+    this.arrangeProgress();
+  }
+
   private reopen(): void {
+    this.isLeaving = false;
     this.isEstablished = false;
     this.streamNumber++;
     this.stream?.cancel();
@@ -212,6 +227,7 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
     if (response.canceled) this.onCanceled(response);
     else if (response.created) this.verify(response);
     else this.join(response);
+    if (this.isLeaving && !this.isOver && response.watchId === -1n) this.reopen();
   }
 
   private verify(created: Response): void {
@@ -287,6 +303,11 @@ export class Watcher<Response extends WatchAnswer = WatchResponse> {
 
   private arrangeProgress(): void {
     if (this.isPaused || this.isOver) return;
+    if (this.isLeaving) {
+      this.stream?.send(PROGRESS);
+      this.timer = this.port.host.timers.after(LEAVING_MS, () => this.reopen());
+      return;
+    }
     this.timer = this.port.host.timers.after(CLIENT_WATCH_PROGRESS_MS, () => {
       if (this.isQuiet) this.stream?.send(PROGRESS);
       this.isQuiet = true;

@@ -75,7 +75,8 @@ export class LaterStream implements ClientStream {
     const { failsFast = false } = this.options;
     if (failsFast) this.monitored = health.monitor(channel.address, 'stream', move);
     // Only an owner that reopens its stream passes the endpoints that it has tried.
-    if (this.options.tried !== undefined) movable.set(move, channel.address);
+    const leave = this.options.onRemoved ?? move;
+    if (this.options.tried !== undefined) movable.set(leave, channel.address);
     const stream = channel.stream(this.path, options, {
       onMessage: (message) => {
         if (this.retriesLeft > 0) this.stopRetrying();
@@ -83,7 +84,7 @@ export class LaterStream implements ClientStream {
       },
       onDrain: () => this.events.onDrain?.(),
       onStatus: (status) => {
-        movable.delete(move);
+        movable.delete(leave);
         this.release(status);
         this.onStatus(isMoved ? UNHEALTHY : status);
       },

@@ -75,3 +75,24 @@ test('locks and watches survive setEndpoints within a cluster, and to a dead end
   assert.equal(lock.signal.aborted, false);
   await lock.unlock();
 });
+
+test('a quiet watch survives setEndpoints after a compaction', async (t) => {
+  const cluster = await startCluster({ members: 3 });
+  t.after(() => cluster.stop());
+  const [first, second] = cluster.endpoints;
+  const client = openClient(t, { endpoints: first });
+  const watch = client.watch('quiet');
+  await watch.begun;
+  const next = watch[Symbol.asyncIterator]().next();
+  for (let i = 0; i < 5; i++) await client.kv.put('other', 'value');
+  await client.kv.compact((await client.kv.put('other', 'last')).revision);
+  client.setEndpoints(second);
+  const watchers = async (url) =>
+    /^etcd_debugging_mvcc_watcher_total (\d+)/m.exec(
+      await (await fetch(`${url}/metrics`)).text(),
+    )[1];
+  const moved = eventually(async () => assert.equal(await watchers(first), '0'));
+  await Promise.race([moved, next]);
+  await client.kv.put('quiet', 'event');
+  assert.equal((await next).value.events[0].kv.text, 'event');
+});
