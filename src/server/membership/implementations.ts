@@ -72,7 +72,7 @@ export class Implementations {
   }
 
   /**
-   * The quota of each other voter: Infinity if it has none, and undefined if it has reported none.
+   * The quota of each other voter: Infinity if it has none, 0 for release 1.0.0, and otherwise undefined if unknown.
    * Returns undefined while the first request to a connected voter is in flight.
    */
   voterQuotas(): (number | undefined)[] | undefined {
@@ -126,5 +126,5 @@ function reportOf(id: MemberId, answer: PeerAnswer): Report | undefined {
   if (answer.status === 404) return { isEtcdTs: false, quotaBytes: undefined };
   if (fromUtf8(answer.body) !== implementationText(id)) return undefined;
   const bytes = Number(answer.header(QUOTA_HEADER.toLowerCase()));
-  return { isEtcdTs: true, quotaBytes: bytes < 0 ? Infinity : bytes || undefined };
+  return { isEtcdTs: true, quotaBytes: bytes < 0 ? Infinity : bytes || 0 };
 }

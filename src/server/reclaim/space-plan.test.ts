@@ -224,6 +224,8 @@ test("the history quota is the median of the voters, and at least the member's o
     [[undefined, 4000], 5000, false, 4000],
     [[undefined, undefined], 1900, false, 1000],
     [[undefined, undefined], 1910, false, Infinity],
+    [[0, undefined], 1910, false, 1000],
+    [[0, 4000], 1910, false, 4000],
     [[undefined], 1910, false, Infinity],
     [[undefined, undefined], 1910, true, 1000],
   ]) {

@@ -192,8 +192,8 @@ export function historyQuotaOf(
   peers: { readonly voterQuotas: readonly (number | undefined)[]; readonly wasCompacting: boolean },
 ): number {
   const { voterQuotas, wasCompacting } = peers;
-  const reported = voterQuotas.filter((bytes) => bytes !== undefined);
-  const isUnconfirmed = voterQuotas.length > 0 && reported.length === 0;
+  const reported = voterQuotas.flatMap((bytes) => bytes || []);
+  const isUnconfirmed = voterQuotas.length > 0 && voterQuotas.every((one) => one === undefined);
   // Go etcd reports no quota, but what it has kept shows a higher one. A later burst shows nothing.
   if (isUnconfirmed && !wasCompacting && hasLowerQuota(sizes)) return Infinity;
   const quotas = [sizes.quotaBytes, ...reported].sort((a, b) => a - b);
