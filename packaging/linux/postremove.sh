@@ -6,10 +6,11 @@ if [ "$1" = remove ] || [ "$1" = abort-install ]; then
     dpkg-divert --quiet --package etcd-ts --rename --remove "$file"
   done
 fi
+# See preremove.sh.
+if [ -L /var/lib/etcd.rpmsave ]; then mv -T /var/lib/etcd.rpmsave /var/lib/etcd || true; fi
 case $1 in remove | purge | 0) ;; *) exit 0 ;; esac
 rm -f /usr/lib/systemd/system/etcd.service.d/etcd-ts-link.conf
 rm -rf /var/cache/etcd-ts
-if [ "$1" = 0 ] && [ -L /var/lib/etcd.rpmsave ]; then mv -nT /var/lib/etcd.rpmsave /var/lib/etcd; fi
 
 if [ "$1" != remove ]; then
   # A link that still has a target enables the unit of another installation.

@@ -38,11 +38,11 @@ systemctl --no-reload disable --now etcd.service
 %config(noreplace) /etc/etcd
 %dir %attr(750, etcd, etcd) /var/lib/etcd`;
 
-function installStandIn(sh, name, body) {
+function installStandIn(sh, name, body, action = '-i') {
   const head = `Name: ${name}\nVersion: 1\nRelease: 1\nSummary: Stand-in\nLicense: MIT\nAutoReqProv: no`;
   sh(`cat > /tmp/spec <<'END'\n${head}\n${body}\nEND
     rpmbuild -bb -D '_topdir /tmp/rpm' -D '_binary_payload w0.ufdio' -D '__os_install_post %nil' -D '_build_id_links none' /tmp/spec
-    rpm -i /tmp/rpm/RPMS/*/${name}-1*`);
+    rpm ${action} /tmp/rpm/RPMS/*/${name}-1*`);
 }
 
 async function bootWithRpm(t, files = []) {
@@ -59,7 +59,7 @@ const ACCEPTED = [
   /^non-standard-(uid|gid|dir-perm) \/var\/lib\/etcd /,
   /^non-readable \/etc\/default\/etcd /,
   // The scripts keep the files of an earlier etcd, and remove their own.
-  /^dangerous-command-in-%(pre cp|post install|postun (rm|mv)|preun mv)$/,
+  /^dangerous-command-in-%(pre cp|post install|postun (rm|mv)|preun cp)$/,
   // The release workflow sets the URL, and attests the checksums.
   /^no-(url-tag|signature)$/,
   /^no-manual-page-for-binary /,
@@ -132,7 +132,10 @@ test('the rpm on a new machine', { skip }, async (t) => {
 test('the rpm leaves a linked data directory as it is', { skip }, async (t) => {
   const sh = await bootWithRpm(t);
   sh('install -d -m 750 /srv/data/member; chmod 750 /srv/data; ln -s /srv/data /var/lib/etcd');
-  sh(`rpm -i /root/${RPM}; rpm --reinstall /root/${RPM}; rpm -e etcd-ts`);
+  sh(`rpm -i /root/${RPM}; rpm --reinstall /root/${RPM}; rpm -e etcd-ts; rpm -i /root/${RPM}`);
+  // Like 1.0.0, it does not own the directory.
+  installStandIn(sh, 'etcd-ts', '%description\n%files', '-U --oldpackage');
+  assert.equal(sh('cd /var/lib; ls -d etcd etcd.rpm* 2> /dev/null || true'), 'etcd');
   assert.equal(sh('stat -c "%a %U" /var/lib/etcd/ /var/lib/etcd/member'), '750 root\n750 root');
 });
 
