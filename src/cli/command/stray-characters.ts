@@ -5,10 +5,13 @@
 /** After a closing quote, systemd drops the space before a comment. `etcd#2` is a name. */
 const COMMENT = /(\s(#|\/\/)|\/\/\s|#(?!\d)|;).*/s;
 
-/** A variable, or a command substitution. The groups have a variable's name. */
-export const SHELL_EXPANSION = /\$\{(\w+)[^}]*\}|\$([A-Za-z_]\w*)|\$\([^)]*\)|`[^`]*`/g;
-/** Narrower, because a password can contain a dollar sign. */
+/** A variable, a command substitution, or one of systemd's specifiers. The groups have a variable's name. */
+export const SHELL_EXPANSION = /\$\{(\w+)[^}]*\}|\$([A-Za-z_]\w*)|\$\([^)]*\)|`[^`]*`|%[Hilm]/g;
+/** Narrower, because a name can contain a dollar sign. */
 const LIKELY_SHELL_SYNTAX = /\$\{\w[^}]*\}|\$\(\w[^)]*\)|`\w[^`]*`|(^|[/=-])\$[A-Z_]{2}|^~\//;
+
+/** The flags and variables whose values can have any symbol. */
+const SECRET = /password|user/i;
 
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/\r/, 'contains a carriage return; save the file that sets it with LF line ends'],
@@ -21,7 +24,10 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
 
 /** The warning omits the value, which may be a secret. */
 export function strayWarning(name: string, value: string): string | undefined {
-  const cause = CAUSES.find(([pattern]) => pattern.test(value))?.[1];
+  const causes = CAUSES.filter(
+    ([pattern]) => pattern !== LIKELY_SHELL_SYNTAX || !SECRET.test(name),
+  );
+  const cause = causes.find(([pattern]) => pattern.test(value))?.[1];
   return cause && `the value of ${name} ${cause}`;
 }
 

@@ -241,7 +241,10 @@ function decide(
 
 function warnOfStrayCharacters(log: Logger, option: string, value: string): void {
   const warning = strayWarning(`--${option} (${variableOf(option)})`, value);
-  if (warning !== undefined) log.warn(warning, {});
+  const rename = ['data-dir', 'wal-dir', 'name'].includes(option)
+    ? '. If the member has a directory that is named after this value, stop it and rename that first'
+    : '';
+  if (warning !== undefined) log.warn(warning + rename, {});
 }
 
 function programSettings(read: OptionReader, fromVariables: readonly string[]): ProgramSettings {

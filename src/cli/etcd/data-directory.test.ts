@@ -1,7 +1,7 @@
 // Which data directory the server opens below the root that the image and the systemd unit set.
 
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tell } from '../../../test/doubles/told-server.js';
@@ -86,4 +86,12 @@ test('a refusal names the configuration file, which overrides the variable', asy
     const { words } = await tell([`--config-file=${file}`], variables);
     assert.ok(words.includes(`; set data-dir in ${file} to`), words);
   }
+});
+
+test('a directory that two defaults name through a symbolic link counts once', async (t) => {
+  const root = temporaryFolder(t, 'linked');
+  mkdirSync(join(root, 'default.etcd', 'member'), { recursive: true });
+  symlinkSync('default.etcd', join(root, 'data'));
+  const { settings, words } = await tell([], { ETCDTS_DATA_ROOT: root });
+  assert.equal(settings?.member.dataDir, join(root, 'data'), words);
 });

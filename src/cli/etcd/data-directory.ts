@@ -5,7 +5,7 @@
 // On a machine that had etcd before, the deb and the rpm also set ETCDTS_REQUIRE_DATA_DIR: there, the data
 // may be anywhere, and a default may hold an abandoned member.
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { OptionReader } from '../../config/option-reader.js';
 import { quote } from '../command/go-text.js';
@@ -58,7 +58,9 @@ export function chooseDataDirectory(
 function search(root: string, name: string): DataDirectoryChoice {
   // The defaults of Go etcd's images, etcd-ts 0.2.0, Debian's unit and etcd's own unit.
   const defaults = [name, `/${name}`, OWN_DEFAULT, 'default', '.'].map((one) => resolve(root, one));
-  const found = [...new Set([resolve(name), ...defaults])].filter(mayHoldData);
+  const paths = [resolve(name), ...defaults].filter(mayHoldData);
+  // The working directory is a real path, and the root may be a symbolic link to it.
+  const found = [...new Map(paths.map((path) => [realPathOf(path), path])).values()];
   if (found.length > 1) return { error: `found data in ${listOf(found)}` };
   if (found[0] !== undefined) return { path: found[0] };
   // systemd starts a service in /.
@@ -89,6 +91,14 @@ function requireGiven(given: string, root: string): DataDirectoryChoice {
   const path = resolve(given);
   if (mayHoldData(path)) return undefined;
   return found.length === 0 ? undefined : emptyBeside(path, found);
+}
+
+function realPathOf(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    return path;
+  }
 }
 
 function isNamedDefault(path: string): boolean {

@@ -92,6 +92,7 @@ test('unexpanded shell syntax does not start an empty store beside the data', as
     assert.match(words, /there is data in ".*etcd-a.etcd"; write out the value of --data-dir/);
     assert.match(lines.join(), /includes (shell syntax|literal quotes)/, value);
   }
+  assert.equal((await start(inFolder('%H'))).exitCode, 1);
   assert.equal((await start(inFolder('$HOST'), { HOST: '$(hostname)' })).exitCode, 1);
   assert.match((await tell([`--name=${root}/$(hostname)`])).words, /of the member's name, because/);
   const starts = async (value, variables) =>
@@ -102,4 +103,5 @@ test('unexpanded shell syntax does not start an empty store beside the data', as
     await starts(`${root}/${other}`);
   mkdirSync(join(inFolder('$HOST'), 'member'), { recursive: true });
   await starts(inFolder('$HOST'));
+  assert.match((await start(inFolder('$HOST'))).lines.join(), /stop it and rename that first/);
 });

@@ -51,6 +51,12 @@ test('endpoints may keep the quotes of an env file', async (t) => {
   assert.deepEqual([stdout.trim(), stderr], ['OK', '']);
 });
 
+test('a password that looks like shell syntax causes no warning', async (t) => {
+  const env = { ETCDCTL_USER: 'a-$BC', ETCDCTL_PASSWORD: '$ABc9' };
+  const sh = shellOf(t, { ...env, ETCDCTL_ENDPOINTS: (await startServer(t)).clientUrl });
+  assert.doesNotMatch((await sh.ok('etcdctl get a')).stderr, /shell syntax/);
+});
+
 test('an empty password opens no account', async (t) => {
   const server = await startServer(t, { flags: ['--bcrypt-cost=4'] });
   const sh = shellOf(t, { ETCDCTL_ENDPOINTS: server.clientUrl });
