@@ -14,6 +14,8 @@ import { areAlike } from './url-match.js';
 export interface Predecessor {
   readonly id: MemberId;
   readonly clusterUrls: readonly string[];
+  /** The first marks of each history in which it may have had this ID, as `historyText`. Absent if unknown. */
+  readonly histories?: readonly string[];
 }
 
 export function asPredecessors(members: readonly MemberRecord[]): Predecessor[] {
@@ -23,9 +25,12 @@ export function asPredecessors(members: readonly MemberRecord[]): Predecessor[] 
 
 /** Undefined for a member that was removed in the usual way. */
 export function parsePredecessor(key: string, value: Uint8Array): Predecessor | undefined {
-  const urls = parseJson(fromUtf8(value)).clusterPeerURLs;
+  const { clusterPeerURLs: urls, histories } = parseJson(fromUtf8(value));
   if (!Array.isArray(urls) || !/^[0-9a-f]{1,16}$/.test(key)) return undefined;
-  return { id: BigInt(`0x${key}`), clusterUrls: urls.map(String) };
+  const predecessor = { id: BigInt(`0x${key}`), clusterUrls: urls.map(String) };
+  return Array.isArray(histories)
+    ? { ...predecessor, histories: histories.map(String) }
+    : predecessor;
 }
 
 export function storedPredecessors(store: Pick<Backend, 'scan'>): Predecessor[] {
@@ -41,8 +46,11 @@ export function storedPredecessors(store: Pick<Backend, 'scan'>): Predecessor[] 
 /** An ID may occur several times. */
 export function storePredecessors(store: Pick<Backend, 'put'>, all: readonly Predecessor[]): void {
   for (const id of new Set(all.map((one) => one.id))) {
-    const clusterPeerURLs = clusterUrlsOf(all.filter((one) => one.id === id));
-    store.put('members_removed', hex(id), utf8(JSON.stringify({ clusterPeerURLs })));
+    const same = all.filter((one) => one.id === id);
+    const known = new Set(same.flatMap((one) => one.histories ?? []));
+    const histories = known.size > 0 ? [...known] : undefined;
+    const value = { clusterPeerURLs: clusterUrlsOf(same), histories };
+    store.put('members_removed', hex(id), utf8(JSON.stringify(value)));
   }
 }
 

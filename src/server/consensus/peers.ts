@@ -36,7 +36,7 @@ export interface PeersPorts {
 interface PeerAdmission extends Required<Pick<PeerHost, 'greeting' | 'onGreeting' | 'blocks'>> {
   admits(message: Message): boolean;
   acceptsRemovalBy(id: MemberId): boolean;
-  sparesRestored(greeting: string | undefined): boolean;
+  sparesRestored(id: MemberId, greeting: string | undefined): boolean;
 }
 
 export class Peers implements PeerHost {
@@ -154,7 +154,9 @@ export class Peers implements PeerHost {
 
   succeeds(id: MemberId, greeting: string | undefined): boolean {
     const { stopsPredecessors, membership, admission } = this.ports;
-    return stopsPredecessors && membership().succeeds(id) && !admission.sparesRestored(greeting);
+    return (
+      stopsPredecessors && membership().succeeds(id) && !admission.sparesRestored(id, greeting)
+    );
   }
 
   onRemoved(from?: MemberId, successorUrl?: string): void {

@@ -10,9 +10,9 @@ import {
   ScriptedPeers,
   standingOf,
 } from '../../../test/doubles/scripted-peers.js';
-import { utf8 } from '../../base/bytes.js';
 import { Errors } from '../../base/errors.js';
-import { entryCrc } from '../../storage/bolt/history-stamp.js';
+import { storePredecessors } from '../../cluster/predecessors.js';
+import { entryCrc, historyText } from '../../storage/bolt/history-stamp.js';
 import { MessageType, newMessage } from '../../wire/gen/raftpb.js';
 import { newMemberMetrics } from '../metrics/metrics.js';
 import { Admission } from './admission.js';
@@ -29,6 +29,7 @@ class Member extends ScriptedPeers {
   dialed = new Set();
   reconnected = [];
   errors = [];
+  predecessors = new Map();
   metrics = newMemberMetrics().server;
   hash = { hash: 77, compactRevision: 4 };
 
@@ -53,7 +54,12 @@ class Member extends ScriptedPeers {
     const state = {
       membership,
       store: this.store,
-      backend: { history: () => this.standing.history, get: () => this.recoveredFrom },
+      backend: {
+        history: () => this.standing.history,
+        scan: (_bucket, _from, _end, visit) => {
+          for (const [key, value] of this.predecessors) visit(key, value);
+        },
+      },
     };
     this.admission = new Admission({
       ...{ ...this.ports, options: this.ports.member, raft: this.raft, metrics: this.metrics },
@@ -550,19 +556,26 @@ test('a member without an origin compares no data, and reports the term of its l
   assert.deepEqual(commit(), { index: 5, term: 2 });
 });
 
-test('a recovered member spares a restored peer that is new or has its data, or while it has no leader', () => {
+test('a recovered member spares a restored peer that is new, or provably not of the replaced cluster', () => {
   const member = new Member('origin:1000 2@1005');
-  const spares = (history, fields) =>
-    member.admission.sparesRestored(standingText(standingOf(history, { revision: 10, ...fields })));
-  const [LED, alone] = ['origin:10 2@5', { role: 'leaderless' }];
-  assert.equal(member.admission.sparesRestored(undefined), false);
-  assert.equal(spares(SERVED, { role: 'leader' }), false);
-  assert.equal(spares(LED, alone), true);
-  assert.equal(spares(`origin:${1e13} 2@${1e13}`, alone), false);
+  const replace = (id, ...replaced) => {
+    const histories = replaced.map((text) => historyText(standingOf(text).history));
+    const store = { put: (_bucket, key, value) => member.predecessors.set(key, value) };
+    storePredecessors(store, [{ id, clusterUrls: [], histories }]);
+  };
+  const spares = (history) =>
+    member.admission.sparesRestored(2n, standingText(standingOf(history)));
+  const [OLD, SAME_FILE, OTHER_FILE] = ['origin:10 2@5', 'origin:10 2@5#1', 'origin:20 2@5'];
+  assert.equal(member.admission.sparesRestored(2n, undefined), false);
+  replace(3n, OLD);
+  assert.equal(spares(OTHER_FILE), false);
+  replace(2n);
+  assert.deepEqual([RESTORED, OTHER_FILE].map(spares), [true, false]);
+  replace(2n, OLD);
+  assert.deepEqual([SERVED, OLD, `${OLD} 3@9`].map(spares), [false, false, false]);
+  assert.deepEqual([SAME_FILE, OTHER_FILE].map(spares), [true, true]);
+  replace(2n, OLD, OTHER_FILE);
+  assert.deepEqual([OLD, OTHER_FILE, SAME_FILE].map(spares), [false, false, true]);
   member.raft.lead = 1n;
-  assert.equal(spares(RESTORED, alone), true);
-  assert.equal(spares(LED, { ...alone, revision: 1000 }), false);
-  member.recoveredFrom = utf8(JSON.stringify({ startRevision: 1000 }));
-  assert.equal(spares(LED, { role: 'follower', revision: 999 }), false);
-  assert.equal(spares(LED, { ...alone, revision: 1000 }), true);
+  assert.deepEqual([RESTORED, SAME_FILE].map(spares), [true, false]);
 });

@@ -6,9 +6,9 @@
 
 import { hex, type MemberId } from '../../base/units.js';
 import { movedUrls } from '../../cluster/own-peer-urls.js';
-import { recoverySourceOf } from '../../cluster/restore-source.js';
+import { storedPredecessors } from '../../cluster/predecessors.js';
 import type { GreetingSource } from '../../peer/ports.js';
-import type { History } from '../../storage/bolt/history-stamp.js';
+import { type History, parseHistory } from '../../storage/bolt/history-stamp.js';
 import type { DataDirPaths } from '../../storage/datadir.js';
 import { storeVerdict, type VerdictKind } from '../../storage/verdict-file.js';
 import { type Message, MessageType } from '../../wire/gen/raftpb.js';
@@ -31,8 +31,7 @@ import { Survey, type SurveyPorts } from './survey.js';
 
 /** A refused peer dials ten times per second, and a candidate campaigns within two election timeouts. */
 const LAPSE_ELECTIONS = 3;
-/** Only `etcdutl recover` takes the Raft index from the clock, and its random IDs never repeat. */
-const RECOVERED_INDEX_MIN = 1e13;
+const NO_COMMIT = { index: 0, term: 0 };
 
 export interface AdmissionPorts extends LocalViewPorts, PeerTablePorts, SurveyPorts {
   readonly paths: DataDirPaths;
@@ -106,16 +105,18 @@ export class Admission {
   }
 
   /** Whether to spare a peer that this member's recovery lists as removed, because a restore repeats IDs. */
-  sparesRestored(greeting: string | undefined): boolean {
+  sparesRestored(id: MemberId, greeting: string | undefined): boolean {
     const theirs = parseStanding(greeting);
     if (!theirs?.history.origin?.revision) return false;
-    if (theirs.commit.index >= RECOVERED_INDEX_MIN) return false;
     // It has no writes of its own yet, and its survey makes it wait for this member.
     if (!hasHadLeader(theirs)) return true;
-    // Stopping it would leave no cluster that serves. It dials again once this member has a leader.
-    if (this.local.lead === 0n) return true;
-    const source = recoverySourceOf(this.ports.state().backend);
-    return source !== undefined && theirs.revision >= source.startRevision;
+    // Two clusters must not serve, and the recovery may have read only directories that had missed a restore.
+    if (this.local.lead !== 0n) return false;
+    const predecessors = storedPredecessors(this.ports.state().backend);
+    const replaced = predecessors.find((one) => one.id === id)?.histories;
+    const differs = (text: string): boolean =>
+      conflictOf({ history: parseHistory(text), commit: NO_COMMIT }, theirs) !== undefined;
+    return replaced?.every(differs) ?? false;
   }
 
   /** Whether a member that has never had a leader waits for a peer that may have more. */

@@ -7,9 +7,10 @@ import {
   lostCluster,
   recoverInPlace,
   recoverLine,
+  recoverOn,
   rejoin,
 } from './recoveries.js';
-import { assertServe, restore, stoppedCluster } from './restores.js';
+import { assertServe, restore, save, stoppedCluster } from './restores.js';
 import {
   mistypeRestoredUrl,
   recoverAbandonedClone,
@@ -93,6 +94,79 @@ story('a recovery stops old members whose cluster began with a restore', async (
   await assertStopped(old);
   for (const host of old) host.start();
   await assertStopped(old);
+});
+
+/** A stopped cluster that began with a restore of `old.db`, and has saved `restored.db`. */
+async function restoredCluster(stage, flags = '') {
+  const hosts = await stoppedCluster(stage, stage.hosts('abc'));
+  hosts[0].machine.copy('data', 'stale', hosts[0].machine);
+  for (const host of hosts) await restore(host, `old.db ${flags}`.trim(), hosts);
+  await stage.start(hosts);
+  await save(hosts[0], 'restored.db', hosts);
+  // Each member stores that it has had a leader.
+  await stage.site.sleep(3000);
+  await stage.stop(hosts);
+  return hosts;
+}
+
+function revertDisk(host) {
+  host.moveAside();
+  host.machine.copy('stale', 'data', host.machine);
+}
+
+const RECOVERIES = {
+  'its directory': (a) => recoverInPlace(a),
+  'a snapshot from before the restore': (a) => recoverInPlace(a, 'old.db'),
+  'that snapshot on an empty disk': (a) => recoverOn(a, 'old.db'),
+  'a later snapshot over a directory that missed the restore': (a) => {
+    revertDisk(a);
+    return recoverInPlace(a, 'restored.db');
+  },
+  'an earlier recovery': async (a) => {
+    await recoverInPlace(a);
+    await a.stop();
+    await recoverInPlace(a, 'old.db');
+  },
+};
+
+for (const [source, recover] of Object.entries(RECOVERIES)) {
+  story(`a leaderless successor from ${source} stops a restored old majority`, async (stage) => {
+    const [a, ...old] = await restoredCluster(stage);
+    const [d] = stage.hosts('d');
+    await recover(a);
+    await rejoin(d, a, `--name=d --peer-urls=${d.peerUrl}`);
+    await stage.site.sleep(5000);
+    await d.stop('SIGKILL');
+    await a.logged(/stepped down to follower/);
+    for (const host of old) host.start();
+    await assertStopped(old);
+    for (const { log } of old) assert.doesNotMatch(log, /ready to serve client/);
+  });
+}
+
+for (const disk of ['current', 'stale']) {
+  story(`a successor on a ${disk} disk stops old members with a higher revision`, async (stage) => {
+    const bump = `--bump-revision=${2e15} --mark-compacted`;
+    const [a, ...old] = await restoredCluster(stage, bump);
+    if (disk === 'stale') revertDisk(a);
+    await recoverInPlace(a, 'old.db');
+    for (const host of old) host.start();
+    await assertStopped(old);
+    await assertServe(stage, [a], 'old');
+  });
+}
+
+story('a successor that boots late does not stop a second restore of one file', async (stage) => {
+  const hosts = await restoredCluster(stage);
+  const [a, b, c] = hosts;
+  await recoverInPlace(a);
+  for (const host of [b, c]) await rejoin(host, a);
+  await stage.stop(hosts);
+  for (const host of [a, b]) await restore(host, 'old.db', hosts);
+  await stage.start([a, b]);
+  c.start();
+  await stage.site.sleep(5000);
+  await assertServe(stage, [a, b], 'old');
 });
 
 /** A stopped member whose archive has its key. */

@@ -213,10 +213,11 @@ class Recovery {
     const [{ peerUrls }] = founding.members;
     const isSuccessorOf = (members: readonly Predecessor[]): boolean =>
       succeededAt(peerUrls, members).length > 0;
+    const histories = this.sources.map(({ history }) => history);
     const listed = this.sources.flatMap((one) =>
-      one.kind === 'archive' ? [] : predecessorsOf(one.survey),
+      one.kind === 'archive' ? [] : predecessorsOf(one.survey, histories),
     );
-    const replaced = old === undefined ? [] : predecessorsOf(old);
+    const replaced = old === undefined ? [] : predecessorsOf(old, histories);
     let backup: NewCluster['backup'] = 'no-archive';
     let revision = 0;
     let alarmCount = 0;
