@@ -135,7 +135,7 @@ function startStep({ name, peerUrls }: MemberRecord, { dataDir, walDir }: Place)
 const CLONE =
   'No old member had this peer URL, so this member stops none of them. Unless it is a clone, keep them stopped: a majority of them would serve the old data.';
 const SUCCESSOR =
-  'Keep the old members stopped. Those of a cluster that had this peer URL exit when they reach this member, unless it runs Go etcd. Those from before a recovery at a new peer URL do not. Restored members that have not had a leader yet wait instead, and those of a restore that this command has not read may serve while this cluster has no leader.';
+  'Keep the old members stopped. Those of a cluster that had this peer URL exit when they reach this member, unless it runs Go etcd. Those from before a recovery at a new peer URL do not. Restored members that have not had a leader yet wait instead. If all data that this command has read is from before a restore, the members of that restore may serve while this cluster has no leader.';
 
 const ALARMS =
   "The old cluster's alarms may still be active. After step 1, run etcdctl alarm list and etcdctl alarm disarm.";
