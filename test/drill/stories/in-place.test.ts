@@ -129,8 +129,10 @@ story('a refusal changes neither the directory nor the cluster', async (stage) =
     c.machine.setFull(false);
   }
   await assertChangesNothing(c, `${join} ${wal} --name=x`, /belongs to member "c"/);
-  for (const user of ['', '--user=app:secret', '--user=root:wrong'])
+  for (const user of ['', '--user=app:secret'])
     await assertChangesNothing(c, joinLine(a, `${wal} ${user}`), /root role/);
+  const wrongPassword = joinLine(a, `${wal} --user=root:wrong`);
+  await assertChangesNothing(c, wrongPassword, /authentication failed.*passwords of its backup/);
   await b.stop();
   await assertChangesNothing(c, `${join} ${wal}`, /quorum/);
   await stage.start([b]);

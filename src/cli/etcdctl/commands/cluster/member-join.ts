@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { CERTS_DIR_FILES } from '../../../../base/certs-dir.js';
 import { certsDirPath } from '../../../../host/node/tls/certs-dir-file.js';
+import { hasReason } from '../../../../client/calls/etcd-error.js';
 import type { Client } from '../../../../client/client.js';
 import { databaseSizeOf, learnerLimitOf } from '../../../../cluster/capacity.js';
 import type { RunningCluster } from '../../../../cluster/joining.js';
@@ -15,6 +16,10 @@ import type { Invocation } from '../../invocation.js';
 
 /** Enough for an election, and for the 5 s that voters must have been connected. */
 const RETRIES_MS = 20_000;
+const QUORUM_ADVICE =
+  'It needs the endpoints of a cluster with a quorum, and a user with the root role if authentication is enabled. If its quorum needs stopped members, such as this one, start them';
+const PASSWORD_ADVICE =
+  'Pass the name and password of a user with the root role. A restored cluster has the passwords of its backup, so try the password of that time';
 
 export async function join(call: Invocation): Promise<void> {
   const { flags } = call;
@@ -25,8 +30,7 @@ export async function join(call: Invocation): Promise<void> {
   const client = await call.connect(undefined);
   const timeoutMs = flags.isGiven('command-timeout') ? call.limit.timeoutMs : RETRIES_MS;
   const cluster = await list(client, true, timeoutMs).catch((error) => {
-    const advice =
-      'It needs the endpoints of a cluster with a quorum, and a user with the root role if authentication is enabled. If its quorum needs stopped members, such as this one, start them';
+    const advice = hasReason(error, 'authFailed') ? PASSWORD_ADVICE : QUORUM_ADVICE;
     throw new Failure(ExitCode.error, `cannot join the cluster: ${reasonOf(error)}. ${advice}`);
   });
   const learners = cluster.members.filter(({ isLearner }) => isLearner);
