@@ -6,6 +6,7 @@ package kubernetestests
 
 import (
 	_ "k8s.io/apiserver/pkg/storage/cacher"
+	_ "k8s.io/apiserver/pkg/storage/cacher/delegator"
 	_ "k8s.io/apiserver/pkg/storage/etcd3"
 	_ "k8s.io/apiserver/pkg/storage/etcd3/testing"
 )

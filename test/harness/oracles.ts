@@ -108,6 +108,16 @@ export function built(name: string, source: GoSource): string {
   return path;
 }
 
+/**
+ * The environment for `go` in interop/`module`. It selects the toolchain that the go.mod names, which
+ * Go then downloads as a module. Go ignores that line where GOTOOLCHAIN is `local`, as on CI machines.
+ */
+export function goEnvironment(module: string): NodeJS.ProcessEnv {
+  const goMod = readFileSync(join(INTEROP, module, 'go.mod'), 'utf8');
+  const toolchain = /^toolchain (\S+)$/m.exec(goMod)?.[1];
+  return toolchain === undefined ? process.env : { ...process.env, GOTOOLCHAIN: toolchain };
+}
+
 /** Runs `work` while no other test builds anything. */
 export function buildAlone<T>(work: () => T): T {
   mkdirSync(BIN, { recursive: true });
@@ -135,7 +145,7 @@ function build(
   const result = spawnSync('go', [...command, ...flags, '-o', `${path}.new`, goPackage], {
     cwd: join(INTEROP, module),
     // The compiler then spends less of its time collecting garbage.
-    env: { GOGC: '400', ...process.env },
+    env: { GOGC: '400', ...goEnvironment(module) },
     encoding: 'utf8',
     timeout: BUILD_TIMEOUT_MS,
   });

@@ -32,7 +32,7 @@ findPythonPackages('etcd3gw');
 if (isEcosystem) {
   findTestProgram('e2e');
   findTestProgram('common');
-  if (hasGo()) for (const name of ['etcd3', 'cacher']) buildStorageSuite(name);
+  if (hasGo()) for (const name of ['etcd3', 'cacher', 'cacher/delegator']) buildStorageSuite(name);
   KUBERNETES_1_37.findProgram();
   findJavaPackages('jetcd');
   findPythonPackages('scramp');

@@ -2,11 +2,11 @@
 // cache read-only and rejects overlays for it. The copy is in interop/bin, outside the repository.
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildAlone, ROOT } from '../harness/oracles.js';
+import { buildAlone, goEnvironment, ROOT } from '../harness/oracles.js';
 
 interface ModuleChanges {
   readonly module: string;
@@ -25,7 +25,8 @@ interface ModuleCopy {
 /** Downloads the module if necessary, and reuses an earlier copy with the same content. */
 export function copyModule({ module, pinnedIn, changedFiles }: ModuleChanges): ModuleCopy {
   const cwd = join(ROOT, 'interop', pinnedIn);
-  const original: string = JSON.parse(run(cwd, 'go', 'mod', 'download', '-json', module)).Dir;
+  const where = { cwd, env: goEnvironment(pinnedIn) };
+  const original: string = JSON.parse(run(where, 'go', 'mod', 'download', '-json', module)).Dir;
   const mod = readFileSync(join(cwd, 'go.mod'), 'utf8');
   const sums = readFileSync(join(cwd, 'go.sum'), 'utf8');
   const changed = changedFiles(original);
@@ -41,7 +42,7 @@ export function copyModule({ module, pinnedIn, changedFiles }: ModuleChanges): M
     if (existsSync(folder)) return;
     const fresh = `${folder}.new`;
     rmSync(fresh, { recursive: true, force: true });
-    run(cwd, 'sh', '-c', 'cp -R "$0" "$1" && chmod -R u+w "$1"', original, fresh);
+    run(where, 'sh', '-c', 'cp -R "$0" "$1" && chmod -R u+w "$1"', original, fresh);
     for (const [path, text] of Object.entries(files)) writeFileSync(join(fresh, path), text);
     renameSync(fresh, folder);
   };
@@ -49,8 +50,8 @@ export function copyModule({ module, pinnedIn, changedFiles }: ModuleChanges): M
   return { folder, modFile: `-modfile=../bin/${name}/changed.mod` };
 }
 
-function run(cwd: string, command: string, ...args: string[]): string {
-  const { status, stdout, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8' });
+function run(where: SpawnSyncOptions, command: string, ...args: string[]): string {
+  const { status, stdout, stderr } = spawnSync(command, args, { ...where, encoding: 'utf8' });
   assert.equal(status, 0, `${command} ${args.join(' ')}: ${stdout}${stderr}`);
   return stdout;
 }

@@ -14,7 +14,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
-	"testing"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -31,14 +30,26 @@ const (
 	startAttempts = 3
 )
 
-// NewTestConfig returns a configuration in which a zero field means the server's default.
-func NewTestConfig(testing.TB) *embed.Config {
-	return &embed.Config{}
+// T is the part of testing.T and ktesting.TContext that this package uses.
+type T interface {
+	Cleanup(func())
+	Error(args ...any)
+	Failed() bool
+	Fatalf(format string, args ...any)
+	Helper()
+	Logf(format string, args ...any)
+	Name() string
+	TempDir() string
 }
 
 // RunEtcd starts a single-member cluster that lasts until the test ends, and returns its client.
-func RunEtcd(t testing.TB, config *embed.Config) *kubernetes.Client {
+// The tweaks change a configuration in which a zero field means the server's default.
+func RunEtcd(t T, tweaks ...func(*embed.Config)) *kubernetes.Client {
 	t.Helper()
+	var config embed.Config
+	for _, tweak := range tweaks {
+		tweak(&config)
+	}
 	flags := flagsOf(t, config)
 	for attempt := 1; attempt <= startAttempts; attempt++ {
 		if endpoint, ok := start(t, flags); ok {
@@ -51,12 +62,8 @@ func RunEtcd(t testing.TB, config *embed.Config) *kubernetes.Client {
 }
 
 // flagsOf fails the test on a setting that it cannot translate, which would otherwise be ignored.
-func flagsOf(t testing.TB, config *embed.Config) []string {
-	if config == nil {
-		return nil
-	}
+func flagsOf(t T, rest embed.Config) []string {
 	var flags []string
-	rest := *config
 	if rest.WatchProgressNotifyInterval != 0 {
 		flags = append(flags, fmt.Sprint("--watch-progress-notify-interval=", rest.WatchProgressNotifyInterval))
 		rest.WatchProgressNotifyInterval = 0
@@ -72,7 +79,7 @@ func flagsOf(t testing.TB, config *embed.Config) []string {
 }
 
 // start returns the client URL of a new server, or false if the server exited before it was healthy.
-func start(t testing.TB, flags []string) (string, bool) {
+func start(t T, flags []string) (string, bool) {
 	folder := t.TempDir()
 	log, err := os.Create(filepath.Join(folder, "log"))
 	check(t, "create the server's log", err)
@@ -120,7 +127,7 @@ func start(t testing.TB, flags []string) (string, bool) {
 	return clientURL, true
 }
 
-func freeURLs(t testing.TB) (string, string) {
+func freeURLs(t T) (string, string) {
 	var urls [2]string
 	for index := range urls {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -147,16 +154,17 @@ func becomesHealthy(running context.Context, clientURL string) bool {
 }
 
 // connect installs the recorders, because the tests cast the client's fields to them to count reads.
-func connect(t testing.TB, endpoint string) *kubernetes.Client {
+func connect(t T, endpoint string) *kubernetes.Client {
 	client, err := kubernetes.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
 	check(t, "connect to "+endpoint, err)
+	t.Cleanup(func() { client.Close() })
 	lists := recorders.NewKubernetesRecorder(client.Kubernetes)
 	client.Kubernetes, client.KV = lists, recorders.NewKVRecorder(client.KV, lists)
 	return client
 }
 
 // runtimeOf returns what the server says that it runs on, such as "node-v24.1.0" or "go1.26.0".
-func runtimeOf(t testing.TB, endpoint string) string {
+func runtimeOf(t T, endpoint string) string {
 	response, err := http.Get(endpoint + "/metrics")
 	check(t, "request the server's metrics", err)
 	defer response.Body.Close()
@@ -169,7 +177,7 @@ func runtimeOf(t testing.TB, endpoint string) string {
 	return string(match[1])
 }
 
-func check(t testing.TB, action string, err error) {
+func check(t T, action string, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatalf("cannot %s: %v", action, err)

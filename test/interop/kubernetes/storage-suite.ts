@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { built, ROOT } from '../../harness/oracles.js';
 import { hasNamespaces, inOwnNamespaces } from '../../harness/own-namespaces.js';
 import { copyModule } from '../module-copy.js';
@@ -56,7 +56,7 @@ export async function runStorageSuite(name: string, options: SuiteOptions): Prom
 /** Returns the test program of `pkg/storage/NAME`, and the folder to run it in. */
 export function buildStorageSuite(name: string): { program: string; cwd: string } {
   const { folder, modFile } = copyModule({ module: MODULE, pinnedIn: PINNED_IN, changedFiles });
-  const program = built(`kubernetes-tests-${name}`, {
+  const program = built(`kubernetes-tests-${basename(name)}`, {
     module: PINNED_IN,
     goPackage: `${MODULE}/pkg/storage/${name}`,
     command: ['test', '-c', '-vet=off', modFile],

@@ -16,10 +16,21 @@ const IGNORED_LIMITS = ['false', 'true'].flatMap((isOn) =>
   ),
 );
 
+/** Kubernetes skips these on any server, because it runs them only through its watch cache. */
+const UNSUPPORTED_RESYNCS = [
+  'allowWatchBookmarks=false',
+  'allowWatchBookmarks=true',
+  'indexed_field_selector,_allowWatchBookmarks=true',
+].map(
+  (options) =>
+    `TestWatch/WatchResync/compact=0/${options},_sendInitialEvents=true,_RV=beforeResync`,
+);
+
 /** The counts are of top-level tests. They change with the module's version, as does TESTED.md. */
 const PACKAGES = [
-  { name: 'etcd3', counts: { tests: 70, withServer: 63 }, skipped: [] },
-  { name: 'cacher', counts: { tests: 135, withServer: 42 }, skipped: IGNORED_LIMITS },
+  { name: 'etcd3', counts: { tests: 78, withServer: 69 }, skipped: UNSUPPORTED_RESYNCS },
+  { name: 'cacher', counts: { tests: 112, withServer: 10 }, skipped: [] },
+  { name: 'cacher/delegator', counts: { tests: 25, withServer: 22 }, skipped: IGNORED_LIMITS },
 ];
 
 for (const { name, counts, skipped } of PACKAGES) {
