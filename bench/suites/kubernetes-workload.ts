@@ -1,5 +1,6 @@
 // The requests of Kubernetes API servers, one per member: compare-and-swap updates of random
-// objects, a prefix watch per resource, paged lists, leased events and compaction.
+// objects, a prefix watch per resource, paged lists, leased events and compaction. One phase adds
+// the GETs of Kubernetes 1.38.
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -8,8 +9,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, compare, get, put } from '../../src/client/client.js';
 import { hasReason } from '../../src/client/calls/etcd-error.js';
 import { createPrng } from '../../src/host/prng.js';
-import { every, inParallel, patiently } from '../load/api-server.js';
+import { every, inParallel, type Period, patiently } from '../load/api-server.js';
 import { Latencies } from '../load/latencies.js';
+import { WatchCache } from '../load/watch-cache.js';
 
 const RESOURCES = ['pods', 'configmaps', 'secrets', 'deployments', 'replicasets', 'endpoints'];
 const OBJECT_BYTES = { min: 2048, max: 20_480 };
@@ -20,6 +22,8 @@ const PAGE_INTERVAL_MS = 500;
 const EVENT_INTERVAL_MS = 50;
 const EVENTS_PER_LEASE = 20;
 const EVENT_TTL_SECONDS = 5;
+/** Each of the 18 caches serves a GET every 180 ms, so its own limit on progress requests delays few. */
+const GET_INTERVAL_MS = 10;
 const CONTENT = randomBytes(OBJECT_BYTES.max);
 
 export interface Phase {
@@ -33,6 +37,15 @@ const prefixOf = (resource: number): string =>
   `/registry/${RESOURCES[resource % RESOURCES.length]}/`;
 const keyOf = (object: number): string =>
   `${prefixOf(object)}namespace-${object % 97}/object-${object}`;
+
+function newPhase(): Phase {
+  return { writes: new Latencies(), watches: new Latencies(), pages: new Latencies() };
+}
+
+function periodOf(durationMs: number): Period {
+  const startMs = performance.now();
+  return { startMs, endMs: startMs + durationMs };
+}
 
 /** Sizes are log-uniform, with a mean of 7.8 KiB. The value starts with a timestamp. */
 function objectValue(object: number, startMs: number): Buffer {
@@ -77,11 +90,39 @@ export class KubernetesWorkload {
 
   /** Updates as fast as possible, or at a fixed rate with latencies counted from the planned start. */
   async run(durationMs: number, perSecond?: number): Promise<Phase> {
-    const phase = { writes: new Latencies(), watches: new Latencies(), pages: new Latencies() };
+    const phase = newPhase();
     const stopWatching = await this.watch(phase);
-    const startMs = performance.now();
-    const endMs = startMs + durationMs;
-    const period = { startMs, endMs };
+    await this.generateLoad(periodOf(durationMs), perSecond, phase);
+    await stopWatching();
+    return phase;
+  }
+
+  /** Returns the latencies of GETs from the watch caches, during updates at a fixed rate. */
+  async runGets(durationMs: number, perSecond: number): Promise<Latencies> {
+    const caches = await Promise.all(
+      RESOURCES.flatMap((_, resource) =>
+        this.clients.map((client) => WatchCache.open(client, prefixOf(resource))),
+      ),
+    );
+    const gets = new Latencies();
+    const period = periodOf(durationMs);
+    await Promise.all([
+      this.generateLoad(period, perSecond, newPhase()),
+      every(period, GET_INTERVAL_MS, async (count, dueMs) => {
+        await caches[count % caches.length].get();
+        gets.add(performance.now() - dueMs);
+      }),
+    ]);
+    await Promise.all(caches.map((cache) => cache.close()));
+    return gets;
+  }
+
+  private async generateLoad(
+    period: Period,
+    perSecond: number | undefined,
+    phase: Phase,
+  ): Promise<void> {
+    const { startMs, endMs } = period;
     let lease: Promise<bigint> | undefined;
     await Promise.all([
       perSecond === undefined
@@ -90,7 +131,7 @@ export class KubernetesWorkload {
           })
         : every(period, 1000 / perSecond, (count, dueMs) => this.update(count, dueMs, phase)),
       every(period, PAGE_INTERVAL_MS, (count) => this.listPage(count, phase)),
-      every(period, durationMs, () => this.compact()),
+      every(period, endMs - startMs, () => this.compact()),
       every(period, EVENT_INTERVAL_MS, async (count, dueMs) => {
         const client = this.client(count);
         if (count % EVENTS_PER_LEASE === 0)
@@ -101,8 +142,6 @@ export class KubernetesWorkload {
         ).catch((error) => assert.ok(hasReason(error, 'leaseNotFound'), error));
       }),
     ]);
-    await stopWatching();
-    return phase;
   }
 
   private client(number: number): Client {

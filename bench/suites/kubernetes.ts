@@ -1,10 +1,10 @@
 // `npm run bench -- kubernetes --peer PATH_OF_ETCD`: three members with mutual TLS under
-// kubernetes-workload.ts. Each cluster is filled once, and idles while the other is measured. Other
-// flags are in scene-bench.ts.
+// kubernetes-workload.ts. Each cluster is filled once, and idles while the other is measured. The row
+// `gets` has the GETs of Kubernetes 1.38. Other flags are in scene-bench.ts.
 //
 //   --objects N   100,000
 //   --seconds N   of each phase; 8
-//   --rate N      updates per second in the phase that compares latencies; 200
+//   --rate N      updates per second in the phases that compare latencies; 200
 //   --rounds N    3
 //   --shared-port serve HTTP on the gRPC port, as both servers do by default
 
@@ -29,6 +29,7 @@ const { values } = parseFlags({
 const PHASE_MS = 1000 * Number(values.seconds);
 const [SATURATED, STEADY] = ['Kubernetes, saturated', 'Kubernetes, equal load'];
 const SHARED = 'Kubernetes, shared port';
+const GETS = 'Kubernetes 1.38, GETs';
 
 interface Cluster extends TlsCluster {
   readonly workload: KubernetesWorkload;
@@ -70,13 +71,25 @@ const kubernetes: Scene = async (kind) => {
   };
 };
 
+const gets: Scene = async (kind) => {
+  const { workload } = clusters.get(kind.name) ?? (await startCluster(kind));
+  const latencies = await workload.runGets(PHASE_MS, Number(values.rate));
+  return {
+    [GETS]: {
+      'GET p50, ms': latencies.percentileMs(0.5),
+      'GET p99, ms': latencies.percentileMs(0.99),
+    },
+  };
+};
+
 await runScenes(
   {
-    scenes: { kubernetes },
+    scenes: { kubernetes, gets },
     marks: {
       'updates/s': { ratioMin: 1.3 },
       'write p99, ms': { ratio: 1 },
       'watch p99, ms': { ratio: 1 },
+      'GET p99, ms': { ratio: 1 },
     },
     rounds: Number(values.rounds),
     isUnprobed: true,
