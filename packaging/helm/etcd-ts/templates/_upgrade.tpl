@@ -127,7 +127,8 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 {{- define "etcd-ts.check.restart" }}
 {{- $ := .root }}
 {{- $count := int (min $.Values.voters.count .live.spec.replicas) }}
-{{- /* Before Kubernetes 1.37, the controller deletes the highest ordinal first, whatever the state of the lower ones. */}}
+{{- /* Without the feature gate MaxUnavailableStatefulSet, the controller deletes the highest ordinal first, whatever the
+state of the lower ones. The gate is on by default in Kubernetes 1.35.0 to 1.35.3 and from 1.37, but a chart cannot read it. */}}
 {{- $down := list }}
 {{- $ready := .ready }}
 {{- range until (int (sub $count 1)) }}
@@ -140,7 +141,7 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
 {{- $variable := dict "name" "RECOVERY_ID" "value" $recoveryId | toJson }}
 {{- $startsRecovery := and $recoveryId (not (contains $variable (toJson .live.spec.template))) }}
 {{- if and .restarts $down (not $startsRecovery) (le (sub $count (add1 (len $down))) (div $count 2)) }}
-  it restarts the voters while {{ join " and " $down }} {{ if eq (len $down) 1 }}is{{ else }}are{{ end }} not ready, which would lose the quorum.
+  it restarts the voters while {{ join " and " $down }} {{ if eq (len $down) 1 }}is{{ else }}are{{ end }} not ready, which can lose the quorum.
   Repair or replace that voter first: an upgrade that changes only voters.replace restarts nothing.
 {{- end }}
 {{- end }}

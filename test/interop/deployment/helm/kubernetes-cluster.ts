@@ -31,11 +31,12 @@ export class KubernetesCluster implements PodHost {
   private syncing: Promise<void> | undefined;
   private isStopped = false;
 
-  static async start(t: TestContext, image: Image, dnsCacheMs: number) {
+  /** `featureGates` are those of kube-controller-manager. */
+  static async start(t: TestContext, image: Image, dnsCacheMs: number, featureGates = '') {
     const cluster = new KubernetesCluster(temporaryFolder(t, 'kubernetes'), image, dnsCacheMs);
     t.after(() => cluster.stop());
     await cluster.network.start();
-    await cluster.startControlPlane(t);
+    await cluster.startControlPlane(t, featureGates);
     cluster.syncing = cluster.sync();
     return cluster;
   }
@@ -55,7 +56,7 @@ export class KubernetesCluster implements PodHost {
     return JSON.parse(text);
   }
 
-  private async startControlPlane(t: TestContext): Promise<void> {
+  private async startControlPlane(t: TestContext, featureGates: string): Promise<void> {
     const store = new MemberProcess({ binary: OUR_ETCD, dataDir: join(this.folder, 'store') });
     t.after(() => store.kill9());
     await store.start();
@@ -67,7 +68,7 @@ export class KubernetesCluster implements PodHost {
     const flags = [`--kubeconfig=${this.kubeconfig}`, `--controllers=${CONTROLLERS}`];
     const manager = spawn(
       join(dirname(findApiServer()), 'kube-controller-manager'),
-      [...flags, '--leader-elect=false', '--secure-port=0'],
+      [...flags, '--leader-elect=false', '--secure-port=0', `--feature-gates=${featureGates}`],
       { stdio: 'ignore' },
     );
     t.after(() => manager.kill('SIGKILL'));
