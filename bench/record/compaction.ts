@@ -1,48 +1,51 @@
 // The published scenario with the write rate before and during the compaction of a large database.
+// Each round has a new member and fixed numbers of writes, so that both servers compact the same data.
 
 import { randomBytes } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Load } from '../load/generator.js';
 import { FLAGS, fill, patientClient, timeMs } from '../load/large-database.js';
 import { PUT_RANDOM } from '../load/requests.js';
 import { ServerProcess } from '../load/server-process.js';
-import { RATE, type Scenario } from './scenario.js';
+import { eachRound, RATE, type Scenario } from './scenario.js';
 
 const VALUE = randomBytes(3500);
 const [QUOTA] = FLAGS;
-const WARM_UP_MS = 1500;
-const MEASURED_MS = 3000;
+const WARM_UP_PUTS = 20_000;
+const MEASURED_PUTS = 50_000;
+
+function startPuts({ clientPort }: ServerProcess, requestsMax = Infinity): Load {
+  return new Load(clientPort, { connections: 4, streams: 16, request: PUT_RANDOM(), requestsMax });
+}
+
+async function rateOfPuts(member: ServerProcess, count: number): Promise<number> {
+  const load = startPuts(member, count);
+  await load.finished;
+  load.close();
+  return load.figures().perSecond;
+}
 
 export const COMPACTION: Scenario = {
-  seconds: { setUp: 40, round: 45 },
-  async setUp({ kind, folder, scaled }) {
+  seconds: { round: 80 },
+  setUp: eachRound(async ({ kind, folder, scaled }) => {
     const member = new ServerProcess(kind, folder, { flags: [QUOTA] });
     await member.timedStart();
-    const client = patientClient(member);
+    await using client = patientClient(member);
     await fill(client, scaled(250_000), VALUE);
-    return async () => {
-      await fill(client, scaled(100_000), VALUE);
-      const { revision } = await client.kv.put('last', '');
-      const load = new Load(member.clientPort, {
-        connections: 4,
-        streams: 16,
-        request: PUT_RANDOM(),
-      });
-      await sleep(WARM_UP_MS);
-      load.reset();
-      await sleep(MEASURED_MS);
-      const before = load.figures();
-      load.reset();
-      const tookMs = await timeMs(() => client.kv.compact(revision, { physical: true }));
-      const during = load.figures();
-      load.close();
-      return {
-        'Puts of 64 clients during a compaction': {
-          [RATE]: during.perSecond,
-          'share of the rate before it, %': (100 * during.perSecond) / before.perSecond,
-          'compaction time, s': tookMs / 1000,
-        },
-      };
+    await fill(client, scaled(100_000), VALUE);
+    const { revision } = await client.kv.put('last', '');
+    await rateOfPuts(member, scaled(WARM_UP_PUTS));
+    const rateBefore = await rateOfPuts(member, scaled(MEASURED_PUTS));
+    const load = startPuts(member);
+    const tookMs = await timeMs(() => client.kv.compact(revision, { physical: true }));
+    const { perSecond } = load.figures();
+    load.close();
+    await member.kill9();
+    return {
+      'Puts of 64 clients during a compaction': {
+        [RATE]: perSecond,
+        'share of the rate before it, %': (100 * perSecond) / rateBefore,
+        'compaction time, s': tookMs / 1000,
+      },
     };
-  },
+  }),
 };
