@@ -5,8 +5,7 @@
 // quorum that is proven to continue this member's history. Otherwise second-cluster-rule.ts decides.
 //
 // One of two voters has every committed entry, and Pacemaker forces it at each loss of its peer. So there
-// the flag acts despite `member/forced`, if the peer does not respond. The peer rejoins as a learner, and
-// may be lost before its promotion.
+// the flag acts despite `member/forced`, if the peer does not respond.
 
 import type { Logger } from '../../base/log.js';
 import { SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
@@ -55,7 +54,7 @@ export function examineForce(
 
   if (others.length > 0 && ports.host.disk.stat(file) !== undefined) {
     const cause = '--force-new-cluster is still set from an earlier start';
-    const peer = solePeer(forced);
+    const peer = soleOtherVoter(forced);
     let pending = findResponder(ports, stored, clusterId, (responder) => {
       const step = responder
         ? `Another process serves at ${stored.join()}, so this is a copy: delete ${file} and start again`
@@ -79,14 +78,13 @@ export function examineForce(
   });
 }
 
-/** This voter's only other voter, or else its only learner. A member counts until its removal is committed. */
-function solePeer({ members, committedMembers, replay }: ForcedMember): MemberRecord | undefined {
-  const all = [...members, ...committedMembers];
-  const voters = all.filter(({ isLearner }) => !isLearner);
-  const isOther = ({ id }: MemberRecord): boolean => id !== replay.nodeId;
-  if (voters.every(isOther)) return undefined;
-  const peers = (voters.some(isOther) ? voters : all).filter(isOther);
-  return peers.every(({ id }) => id === peers[0].id) ? peers[0] : undefined;
+/** Defined if this member is one of two voters. A third one counts until its removal is committed. */
+function soleOtherVoter(forced: ForcedMember): MemberRecord | undefined {
+  const { members, committedMembers, replay } = forced;
+  const voters = [...members, ...committedMembers].filter(({ isLearner }) => !isLearner);
+  const ids = new Set(voters.map(({ id }) => id));
+  const isOneOfTwo = ids.size === 2 && ids.has(replay.nodeId);
+  return isOneOfTwo ? voters.find(({ id }) => id !== replay.nodeId) : undefined;
 }
 
 /** Call it once the flag has had its effect. A member that cannot record it still starts. */
