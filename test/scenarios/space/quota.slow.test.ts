@@ -349,18 +349,24 @@ test('a follower with a lower quota and a full disk keeps the history that fits 
   assert.equal(compactedOf(member), -1);
 });
 
-test('a leader whose peers report no quota discards nothing if they kept over twice its own', () => {
-  for (const count of [60, 105]) {
+test('a leader of Go etcd members discards nothing if they kept over twice its quota', () => {
+  const [GO, EARLIER_RELEASE] = [{ status: 404 }, { header: () => undefined }];
+  for (const [peer, count, compacts] of [
+    [GO, 60, true],
+    [GO, 105, false],
+    // A burst can exceed twice the quota that all members have.
+    [EARLIER_RELEASE, 105, true],
+  ]) {
     const { cluster, member } = withQuotas(1e6, 1e7, 1e7);
+    rewrite(member, count, 5, 100);
     const { askPeer } = member;
     member.stop();
     member.askPeer = (question, done) =>
-      askPeer(question, (answer) => done(answer && { ...answer, header: () => undefined }));
+      askPeer(question, (answer) => done(answer && { ...answer, ...peer }));
     member.start();
-    rewrite(member, count, 5, 100);
     makeLeader(cluster, member);
     rewrite(member, 3, 5);
-    assert.equal(compactedOf(member) > 0, count === 60);
+    assert.equal(compactedOf(member) > 0, compacts);
   }
 });
 
