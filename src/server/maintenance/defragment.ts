@@ -122,8 +122,10 @@ export class Defragmentations {
   /** `onSuccess` returns false if the run has not helped. It then counts as failed. */
   runAutomatically(startMs: number, onSuccess: () => boolean): void {
     const { host, log } = this.member;
+    const { backend } = this.member.state;
     const finish: Done = (error) => {
-      if (!this.member.isRunning()) return;
+      // The run may end only after a received snapshot has replaced its database.
+      if (!this.member.isRunning() || this.member.state.backend !== backend) return;
       if (error !== undefined)
         log.warn('automatic defragmentation failed; retrying in a minute', { error });
       const phase = error === undefined && onSuccess() ? 'resting' : 'failed';
