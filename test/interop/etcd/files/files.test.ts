@@ -79,8 +79,11 @@ async function runPhase(
   await workload.verify();
   await workload.run(Math.floor(options.operations / 2));
   // After a clean stop's phase the file has shrunk; after a kill's it is in the middle of things.
-  await workload.compact(0.9, !options.kill);
-  await workload.run(Math.ceil(options.operations / 2));
+  const compacted = workload.compact(0.9, !options.kill);
+  // Writers that continued until its end would, on a fast machine, double the next one's work.
+  const written = workload.run(Math.ceil(options.operations / 2)).then(() => workload.finish());
+  await Promise.all([compacted, written]);
+  await workload.run(1);
   // The job of this one is long (100 records a batch, 10 ms between): under way at the end.
   await workload.compact(0.98, false);
   const ended = options.kill ? member.kill9() : member.stop();
