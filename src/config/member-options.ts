@@ -82,6 +82,7 @@ export interface MemberOptions extends MemoryBudgets {
   readonly preVote: boolean;
   readonly fastFailover: boolean;
   readonly turnsClientsAway: boolean;
+  readonly avoidsLeadership: boolean;
   readonly pageChecksums: boolean;
   /** 0: no scrub. */
   readonly scrubIntervalMs: number;
@@ -181,6 +182,7 @@ export const MEMBER_DEFAULTS = {
   preVote: true,
   fastFailover: true,
   turnsClientsAway: false,
+  avoidsLeadership: false,
   pageChecksums: true,
   scrubIntervalMs: 6 * 3_600_000,
   autoRepair: false,

@@ -181,6 +181,13 @@ export const CLUSTER_OPTIONS = optionRows([
     help: "Move clients to the other members while this member's disk hangs. Set it only if every client has several endpoints. It needs --fast-failover.",
   },
   {
+    name: 'avoid-leadership',
+    isExtension: true,
+    type: 'bool',
+    standard: String(MEMBER_DEFAULTS.avoidsLeadership),
+    help: 'Vote, but lead only while no healthy voter without this flag can, or after etcdctl move-leader. Set it on a far or small member. It needs --fast-failover.',
+  },
+  {
     name: 'restore-check',
     isExtension: true,
     type: 'bool',

@@ -78,6 +78,7 @@ function memberOptions(read: OptionReader): MemberOptions {
     preVote: read.boolean('pre-vote'),
     fastFailover: read.boolean('fast-failover'),
     turnsClientsAway: read.boolean('turn-clients-away'),
+    avoidsLeadership: read.boolean('avoid-leadership'),
     checksRestore: read.boolean('restore-check'),
     learnersMax: read.integer('max-learners'),
     peerReadTimeoutMs: Math.max(PEER_STREAM_SILENCE_MS, read.durationMs('raft-read-timeout')),

@@ -43,6 +43,7 @@ export function settingsComplaint(read: OptionReader, log: Logger): string | und
     clusterStateComplaint(read) ??
     discoveryComplaint(read) ??
     timingComplaint(read) ??
+    avoidanceError(read) ??
     scalingError(read) ??
     backupFlagsError(read) ??
     oidcError(read) ??
@@ -128,6 +129,12 @@ function timingComplaint(read: OptionReader): string | undefined {
     return `--election-timeout[${electionMs}ms] is too long, and should be set less than ${ELECTION_TIMEOUT_MS_MAX}ms`;
   }
   return undefined;
+}
+
+/** Without link reports, two members with the flag would hand the leadership back and forth. */
+function avoidanceError(read: OptionReader): string | undefined {
+  if (!read.boolean('avoid-leadership') || read.boolean('fast-failover')) return undefined;
+  return '--avoid-leadership cannot be combined with --fast-failover=false; remove one of them';
 }
 
 /** Clients would be told the default address, which nobody listens on. */

@@ -163,6 +163,11 @@ export interface FlagOptions {
    */
   readonly turnClientsAway?: boolean | undefined;
   /**
+   * Vote, but lead only while no healthy voter without this flag can, or after etcdctl move-leader.
+   * Set it on a far or small member. It needs --fast-failover. Default: `false`.
+   */
+  readonly avoidLeadership?: boolean | undefined;
+  /**
    * Compare the history, and the data after a restore, with each peer, and exchange no Raft
    * messages with one that differs. A member that was recovered, or restored alone, refuses its
    * first start beside a quorum of old members. A recovered member then stops those that dial it.

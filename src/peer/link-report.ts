@@ -4,8 +4,12 @@
 // and only to a member whose stream request had FEATURES_HEADER. It is never logged or stored.
 //
 //   context = FIELDS as float64 | per link: member ID as uint64, round trip as float64    (big-endian)
+//
+// Releases up to 1.0.0 reject a context with more fields, and ignore the rest of the message. So the
+// sender's `Candidacy` travels in `reject` and `rejectHint`.
 
 import type { Index, MemberId, Term } from '../base/units.js';
+import type { Message } from '../wire/gen/raftpb.js';
 
 export const LINK_REPORT = 100;
 export const STALLED = 2;
@@ -30,6 +34,14 @@ export interface LinkReport {
   readonly roundTripsUs: ReadonlyMap<MemberId, number>;
 }
 
+/** The settings that decide a voter's place among the successors of a leader. */
+export interface Candidacy {
+  readonly avoidsLeadership: boolean;
+  readonly electionTimeoutMs: number;
+}
+
+type CandidacyFields = Pick<Message, 'reject' | 'rejectHint'>;
+
 const FIELDS = [
   'sentUs',
   'echoUs',
@@ -47,6 +59,15 @@ const REPORT_BYTES_MAX = 16_384;
 export function acceptsLinkReports(request: { header(name: string): string | undefined }): boolean {
   const [name, feature] = FEATURES_HEADER;
   return request.header(name.toLowerCase())?.split(',').includes(feature) === true;
+}
+
+export function encodeCandidacy(candidacy: Candidacy): CandidacyFields {
+  return { reject: candidacy.avoidsLeadership, rejectHint: candidacy.electionTimeoutMs };
+}
+
+/** Returns undefined for a report of a release up to 1.0.0. */
+export function decodeCandidacy({ reject, rejectHint }: CandidacyFields): Candidacy | undefined {
+  return rejectHint === 0 ? undefined : { avoidsLeadership: reject, electionTimeoutMs: rejectHint };
 }
 
 export function encodeLinkReport(report: LinkReport): Uint8Array {

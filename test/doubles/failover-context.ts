@@ -35,12 +35,13 @@ export function failoverContext({ voters = 3, lead = 2n, ...settings } = {}) {
     transferLeadership: (id) => calls.push(`transfer to ${id}`),
   };
   const context = {
-    host: { clock: time, timers: time },
+    host: { clock: time, timers: time, random: { below: (limit) => limit - 3 } },
     raft,
-    transport: { send: (messages) => sent.push(...messages) },
+    transport: { send: (messages) => sent.push(...messages), activeSinceUs: () => 1 },
     actions: { record: (action, evidence) => recorded.push({ action, ...evidence }) },
     heartbeatMs: 100,
     electionTicks: 10,
+    avoidsLeadership: false,
     isUnready: () => false,
     scheduleTurn: () => calls.push('turn'),
     ...settings,

@@ -66,6 +66,12 @@ function sampleMember(registry: Registry, server: MetricsView): void {
     'The value of --max-learners, which a joining member checks.',
     () => server.options.learnersMax,
   );
+  registry.diagnostic.sampled(
+    'gauge',
+    'etcd_server_avoids_leadership',
+    '1 if this member has --avoid-leadership, 0 otherwise.',
+    () => Number(server.options.avoidsLeadership),
+  );
   const { replica } = server;
   if (replica !== undefined) {
     registry.diagnostic.sampled(

@@ -25,6 +25,7 @@ function fixture() {
     ...{ ...context, delays, backlogBytes: () => f.bytes },
     activeSinceUs: (id) => f.sinceUs[id],
     isHealthy: (id) => !f.impaired.includes(id),
+    avoidsLeadership: () => false,
   };
   const stall = new StorageStall(f.ports);
   /** Appends an entry per tick. `lagsAt` gives how far the commit, the WAL and applying are behind it. */

@@ -3,19 +3,26 @@
 import type { MemberId } from '../../base/units.js';
 import type { Raft } from '../../raft/raft.js';
 
-export interface SuccessorPorts {
-  readonly raft: Pick<Raft, 'id' | 'members' | 'isVoter' | 'committedIndex'>;
-  readonly activeSinceUs: (id: MemberId) => number | undefined;
+export interface SuccessorTraits {
   /** False if the voter reports a fault, or has stopped reporting. */
   readonly isHealthy: (id: MemberId) => boolean;
+  readonly avoidsLeadership: (id: MemberId) => boolean;
+  /** Whether the voter responds, and lacks at most the latest entries. */
+  readonly keepsUp: (id: MemberId) => boolean;
+}
+
+export interface SuccessorPorts extends SuccessorTraits {
+  readonly raft: Pick<Raft, 'id' | 'members' | 'isVoter' | 'committedIndex'>;
+  readonly activeSinceUs: (id: MemberId) => number | undefined;
 }
 
 /**
  * Among the connected voters it prefers, in this order: a healthy one, one that has stored all committed
  * entries, one that was not `tried`, and the one that has been connected longest, as Go etcd does.
+ * A voter with --avoid-leadership is a candidate only if no voter without it can take over at once.
  */
 export function chooseSuccessor(
-  { raft, activeSinceUs, isHealthy }: SuccessorPorts,
+  { raft, activeSinceUs, isHealthy, avoidsLeadership, keepsUp }: SuccessorPorts,
   tried?: ReadonlySet<MemberId>,
 ): MemberId | undefined {
   const candidates = raft.members.flatMap(({ id, match }) => {
@@ -24,5 +31,9 @@ export function chooseSuccessor(
     const flaws = [!isHealthy(id), match < raft.committedIndex, tried?.has(id) === true];
     return [{ id, sinceUs, rank: flaws.reduce((sum, has) => 2 * sum + Number(has), 0) }];
   });
-  return candidates.sort((a, b) => a.rank - b.rank || a.sinceUs - b.sinceUs)[0]?.id;
+  const ids = candidates.sort((a, b) => a.rank - b.rank || a.sinceUs - b.sinceUs).map(({ id }) => id);
+  const [best] = ids;
+  if (best === undefined || !avoidsLeadership(best)) return best;
+  const isReady = (id: MemberId): boolean => isHealthy(id) && keepsUp(id) && !tried?.has(id);
+  return ids.find((id) => !avoidsLeadership(id) && isReady(id)) ?? best;
 }

@@ -3,9 +3,10 @@
 
 import { EMPTY_BYTES } from '../../base/bytes.js';
 import { hex, type MemberId, type Term } from '../../base/units.js';
-import { decodeLinkReport, LINK_REPORT, STALLED } from '../../peer/link-report.js';
+import { decodeCandidacy, decodeLinkReport, LINK_REPORT, STALLED } from '../../peer/link-report.js';
 import { type Message, MessageType, newMessage } from '../../wire/gen/raftpb.js';
-import type { FailoverContext } from './context.js';
+import { Avoidance } from './avoidance.js';
+import { type FailoverContext, otherVoters } from './context.js';
 import { LeaderExit } from './leader-exit.js';
 import { LeaderSilence } from './leader-silence.js';
 import { Links } from './links.js';
@@ -18,6 +19,8 @@ const REPORT_INTERVAL_MS_MAX = 500;
 const BACKOFF_MAX = 256;
 /** Election timeouts after which the backoff ends, and a member whose appends were blocked may lead. */
 const CALM_TIMEOUTS = 600;
+/** A candidate with --avoid-leadership waits this many more reports for a candidate without it. */
+const YIELD_REPORTS = 2;
 
 export class Failover {
   private readonly context: FailoverContext;
@@ -25,6 +28,8 @@ export class Failover {
   private readonly links: Links;
   private readonly exit: LeaderExit;
   private readonly silence: LeaderSilence;
+  /** Undefined without --avoid-leadership. */
+  private readonly avoidance: Avoidance | undefined;
   private readonly reportTicks: number;
   private leading: { readonly term: Term; readonly placement: Placement } | undefined;
   /** The last operator's choice that this member has passed on. */
@@ -48,6 +53,7 @@ export class Failover {
     this.links = new Links(context);
     this.exit = new LeaderExit(context, this.links);
     this.silence = new LeaderSilence(context, this.links, (sinceUs) => this.onLeaderLost(sinceUs));
+    if (context.avoidsLeadership) this.avoidance = new Avoidance(context, this.links);
     const ticks = Math.min(electionTicks / 2, REPORT_INTERVAL_MS_MAX / heartbeatMs);
     this.reportTicks = Math.max(1, Math.floor(ticks));
     this.tickedUs = host.clock.monotonicUs();
@@ -61,11 +67,21 @@ export class Failover {
   /** For a voter that sends no reports, such as Go etcd, the connection is all that is known. */
   canServe(id: MemberId): boolean {
     if (this.context.transport.activeSinceUs(id) === undefined) return false;
+    if (!this.isReporting()) return true;
     return this.links.lastReport(id) === undefined || this.links.working(id)?.report.impaired === 0;
   }
 
   isStalled(id: MemberId): boolean {
     return this.links.working(id)?.report.impaired === STALLED;
+  }
+
+  avoidsLeadership(id: MemberId): boolean {
+    return this.links.avoids(id);
+  }
+
+  /** Whether the voter responds to this leader, and lacks at most the latest entries. */
+  keepsUp(id: MemberId): boolean {
+    return this.placement()?.keepsUp(id) === true;
   }
 
   tick(): void {
@@ -74,6 +90,7 @@ export class Failover {
     this.lagsUs[this.ticks++ % electionTicks] = nowUs - this.tickedUs - heartbeatMs * 1000;
     this.tickedUs = nowUs;
     this.placement()?.tick();
+    this.avoidance?.tick(this.placement());
     if (this.isActive()) this.silence.tick();
     this.reportTakeover();
     if (this.ticks === this.backoffUntilTick) this.backoff = 1;
@@ -81,11 +98,13 @@ export class Failover {
   }
 
   /** HOT. Sees each message from a peer before Raft does. */
-  observe({ type, from, term, context }: Message): void {
+  observe(message: Message): void {
+    const { type, from, term } = message;
+    this.avoidance?.observe(message);
     if (type === MessageType.heartbeatResp) this.placement()?.onResponse(from);
     else if (type === MessageType.heartbeat) this.exit.onLeaderMessage();
     else if (type === MessageType.timeoutNow) this.handedTerm = term + 1;
-    else if (type === LINK_REPORT) this.onReport(from, context ?? EMPTY_BYTES);
+    else if (type === LINK_REPORT) this.onReport(message);
   }
 
   onPeerExit(peer: MemberId): void {
@@ -100,6 +119,7 @@ export class Failover {
     this.leading = undefined;
     const placement = this.placement();
     if (placement !== undefined) placement.isChosen = id === raft.id;
+    if (id === raft.id) this.avoidance?.keep();
     this.report();
   }
 
@@ -131,6 +151,13 @@ export class Failover {
     return raft.configuration.incoming.length >= VOTERS_MIN && raft.isVoter(raft.id);
   }
 
+  /** Two voters exchange reports only for --avoid-leadership. */
+  private isReporting(): boolean {
+    const { raft, avoidsLeadership } = this.context;
+    const hasFlag = avoidsLeadership || otherVoters(raft).some((id) => this.links.avoids(id));
+    return this.isActive() || (hasFlag && raft.isVoter(raft.id));
+  }
+
   private placement(): Placement | undefined {
     const { role, term } = this.context.raft;
     if (role !== 'StateLeader') return undefined;
@@ -143,19 +170,22 @@ export class Failover {
   }
 
   private report(lostTerm: Term = 0): void {
-    if (!this.isActive()) return;
+    if (!this.isReporting()) return;
     const hasFault = this.ticks < this.impairedUntilTick || this.isStorageBehind();
     const impaired = this.context.isUnready() ? STALLED : Number(hasFault);
     const { id, term } = this.choice;
     this.links.broadcast((to) => ({ lostTerm, impaired, chosenTerm: to === id ? term : 0 }));
   }
 
-  private onReport(id: MemberId, bytes: Uint8Array): void {
+  private onReport(message: Message): void {
     const { raft } = this.context;
-    const report = decodeLinkReport(bytes);
-    if (report === undefined || !this.isActive() || !raft.isVoter(id)) return;
-    const isResponse = this.links.receive(id, report);
+    const id = message.from;
+    const report = decodeLinkReport(message.context ?? EMPTY_BYTES);
+    if (report === undefined || !raft.isVoter(raft.id) || !raft.isVoter(id)) return;
+    const isResponse = this.links.receive(id, report, decodeCandidacy(message));
     const { lostTerm, lastIndex, chosenTerm } = report;
+    this.avoidance?.onChosen(chosenTerm);
+    if (!this.isActive()) return;
     if (lostTerm === raft.term) this.exit.onNotice({ id, term: lostTerm, lastIndex });
     const placement = this.placement();
     if (placement === undefined) return;
@@ -165,9 +195,17 @@ export class Failover {
     if (reason === undefined || raft.leadTransferee !== 0n) return;
     this.backoffUntilTick = this.calmTick();
     const backoff = reason.action === 'appends-blocked' ? 1 : this.backoff;
-    if (reason.heldFor < reason.patience * backoff) return;
+    if (reason.heldFor < reason.patience * backoff + this.yieldTimeouts(id, placement)) return;
     placement.restartPatience();
     this.transfer(id, reason);
+  }
+
+  private yieldTimeouts(id: MemberId, placement: Placement): number {
+    const { raft, electionTicks } = this.context;
+    const isPreferred = (other: MemberId): boolean =>
+      placement.isBetter(other) && !this.links.avoids(other);
+    const yields = this.links.avoids(id) && otherVoters(raft).some(isPreferred);
+    return yields ? (YIELD_REPORTS * this.reportTicks) / electionTicks : 0;
   }
 
   private transfer(to: MemberId, { action, evidence }: Reason): void {

@@ -3,14 +3,15 @@
 // A follower whose connections with the leader have all closed, and whose next dial is refused,
 // notifies the other voters. So does one that finds its machine unreachable (leader-silence.ts).
 // Only when a quorum has seen the same do they forget the leader, so one member's view changes
-// nothing. They campaign one after another, the longest log first.
+// nothing. They campaign one after another, in the order of `campaign-order.ts`.
 //
 // A notice is sent once and never queued. A proxy that restarts between all members therefore causes
 // no election: while it is down no notice arrives, and afterwards none is sent.
 
 import { hex, type Index, type MemberId, type Term } from '../../base/units.js';
 import type { TimerHandle } from '../../host/host.js';
-import { electionTimeoutUs, type FailoverContext, peersForQuorum } from './context.js';
+import { campaignOrder } from './campaign-order.js';
+import { electionTimeoutUs, type FailoverContext, ownCandidacy, peersForQuorum } from './context.js';
 import type { Links } from './links.js';
 
 /** With a round trip, the time for the remaining notices, so that all members find the same order. */
@@ -80,9 +81,12 @@ export class LeaderExit {
     const tripsUs = [...this.notices.keys()].map((id) => this.links.working(id)?.roundTripUs ?? 0);
     const roundTripMs = Math.max(...tripsUs) / 1000;
     this.whileLeaderless(SETTLE_MS + roundTripMs, () => {
-      const rank = [...this.notices.values()]
-        .sort((a, b) => b.lastIndex - a.lastIndex || Number(a.id - b.id))
-        .findIndex(({ id }) => id === raft.id);
+      const voters = [...this.notices.values()].map(({ id, lastIndex }) => ({
+        id,
+        lastIndex,
+        candidacy: id === raft.id ? ownCandidacy(this.context) : this.links.candidacy(id),
+      }));
+      const rank = campaignOrder(voters, peersForQuorum(raft) + 1).indexOf(raft.id);
       if (rank < 0) return;
       this.whileLeaderless(rank * (heartbeatMs + ELECTION_ROUND_TRIPS * roundTripMs), () => {
         raft.campaign();

@@ -2,9 +2,9 @@
 // member compares only its own monotonic times.
 
 import type { MemberId } from '../../base/units.js';
-import { encodeLinkReport, LINK_REPORT, type LinkReport } from '../../peer/link-report.js';
+import { type Candidacy, encodeCandidacy, encodeLinkReport, LINK_REPORT, type LinkReport } from '../../peer/link-report.js';
 import { newMessage } from '../../wire/gen/raftpb.js';
-import { electionTimeoutUs, type FailoverContext, otherVoters } from './context.js';
+import { electionTimeoutUs, type FailoverContext, otherVoters, ownCandidacy } from './context.js';
 
 /** In election timeouts. A healthy link's echo is at most one, plus a round trip, old. */
 export const ECHO_AGE_MAX = 1.4;
@@ -15,6 +15,8 @@ const PENALTY = 10;
 const PENALTY_MAX = 60;
 /** What remains of a peak with each report. */
 const PEAK_DECAY = 0.75;
+/** In election timeouts: a voter that reports at all has done so this long after it has connected. */
+const FIRST_REPORT_WITHIN = 2;
 
 /** A link between two other voters, as the reports of one of them have shown it. */
 interface ReportedLink {
@@ -25,6 +27,7 @@ interface ReportedLink {
 
 export interface Link {
   readonly report: LinkReport;
+  readonly candidacy: Candidacy | undefined;
   readonly receivedUs: number;
   readonly roundTripUs: number;
   /** The longest recent round trip. */
@@ -45,14 +48,14 @@ export class Links {
   }
 
   /** Returns whether the report proves that a new report of this member has arrived there. */
-  receive(from: MemberId, report: LinkReport): boolean {
+  receive(from: MemberId, report: LinkReport, candidacy?: Candidacy): boolean {
     const receivedUs = this.context.host.clock.monotonicUs();
     const before = this.links.get(from)?.report.echoUs ?? 0;
     const roundTripUs = Math.max(0, receivedUs - report.echoUs - report.heldUs);
     const onward = this.onwardLinks(this.links.get(from), report, receivedUs);
     const earlierPeakUs = this.working(from)?.peakRoundTripUs ?? 0;
     const peakRoundTripUs = Math.max(roundTripUs, PEAK_DECAY * earlierPeakUs);
-    this.links.set(from, { report, receivedUs, roundTripUs, peakRoundTripUs, onward });
+    this.links.set(from, { report, candidacy, receivedUs, roundTripUs, peakRoundTripUs, onward });
     return report.echoUs !== before;
   }
 
@@ -65,6 +68,29 @@ export class Links {
 
   lastReport(id: MemberId): LinkReport | undefined {
     return this.links.get(id)?.report;
+  }
+
+  candidacy(id: MemberId): Candidacy | undefined {
+    return this.links.get(id)?.candidacy;
+  }
+
+  /** Whether the voter has --avoid-leadership. It may have restarted as Go etcd since it said so. */
+  avoids(id: MemberId): boolean {
+    return this.candidacy(id)?.avoidsLeadership === true && !this.sendsNoReports(id);
+  }
+
+  /** Whether the voter has reported since it connected. */
+  isReporting(id: MemberId): boolean {
+    const sinceUs = this.context.transport.activeSinceUs(id) ?? Infinity;
+    return (this.links.get(id)?.receivedUs ?? -Infinity) >= sinceUs;
+  }
+
+  /** Whether the voter is connected, and runs Go etcd or has --fast-failover=false. */
+  sendsNoReports(id: MemberId): boolean {
+    const { transport, host } = this.context;
+    const connectedUs = host.clock.monotonicUs() - (transport.activeSinceUs(id) ?? Infinity);
+    const isOverdue = connectedUs >= FIRST_REPORT_WITHIN * electionTimeoutUs(this.context);
+    return isOverdue && !this.isReporting(id);
   }
 
   /** The link, if it has recently worked in both directions. */
@@ -92,6 +118,7 @@ export class Links {
     for (const id of this.links.keys()) if (!raft.isVoter(id)) this.links.delete(id);
     const sentUs = host.clock.monotonicUs();
     const roundTripsUs = this.roundTripsUs();
+    const candidacy = encodeCandidacy(ownCandidacy(this.context));
     const messages = otherVoters(raft).map((to) => {
       const link = this.links.get(to);
       const context = encodeLinkReport({
@@ -103,7 +130,7 @@ export class Links {
         roundTripsUs,
         ...fieldsFor(to),
       });
-      return newMessage({ type: LINK_REPORT, from: raft.id, to, context });
+      return newMessage({ type: LINK_REPORT, from: raft.id, to, context, ...candidacy });
     });
     transport.send(messages);
   }

@@ -29,6 +29,8 @@ const BLOCKED_PATIENCE_US = 300_000;
 const RARE_REPORTS_MS = 1000;
 /** A member that the successor loses as well within this many election timeouts is itself at fault. */
 const PROBATION = 15;
+/** A voter keeps up if its last response and its log are at most this many ticks old. */
+const KEEP_UP_TICKS = 3;
 
 export interface Reason {
   readonly action: 'link-broken' | 'appends-blocked' | 'links-slow';
@@ -57,15 +59,19 @@ export class Placement {
   private ticks = 0;
   private probationUntilTick: number;
   private initialRoundTripUs = 0;
+  /** The commit index at each of the last ticks. */
+  private readonly recentCommits: Index[];
 
   constructor(context: FailoverContext, links: Links, isSuccessor: boolean) {
     this.probationUntilTick = isSuccessor ? PROBATION * context.electionTicks : 0;
     this.context = context;
     this.links = links;
     this.loss = new PacketLoss(context);
+    this.recentCommits = new Array<Index>(KEEP_UP_TICKS).fill(context.raft.committedIndex);
   }
 
   tick(): void {
+    this.recentCommits[this.ticks % KEEP_UP_TICKS] = this.context.raft.committedIndex;
     if (++this.ticks > this.context.electionTicks) return;
     const roundTripUs = this.quorumRoundTripUs(this.links.roundTripsUs()) ?? 0;
     this.initialRoundTripUs = Math.max(this.initialRoundTripUs, roundTripUs);
@@ -94,6 +100,28 @@ export class Placement {
     return reason && { ...reason, heldFor: (this.ticks - voter.sinceTick) / electionTicks };
   }
 
+  /** Under load, a healthy voter outside the fastest quorum always lacks the latest commit. */
+  keepsUp(id: MemberId): boolean {
+    const isResponding = this.ticks - this.voter(id).respondedTick <= KEEP_UP_TICKS;
+    return isResponding && this.matchOf(id) >= Math.min(...this.recentCommits);
+  }
+
+  /** Whether the voter is healthy, and as the leader would not find this member better connected. */
+  wouldStay(id: MemberId): boolean {
+    const report = this.links.working(id)?.report;
+    if (report?.impaired !== 0) return false;
+    const ownTripsUs = this.links.roundTripsUs();
+    if ([...ownTripsUs.keys()].some((peer) => peer !== id && !report.roundTripsUs.has(peer)))
+      return false;
+    const ownUs = this.quorumRoundTripUs(ownTripsUs) ?? Infinity;
+    return (this.quorumRoundTripUs(report.roundTripsUs) ?? 0) < this.slowLimitUs(ownUs);
+  }
+
+  /** Whether the voter's last report showed it to be a better leader. */
+  isBetter(id: MemberId): boolean {
+    return this.voter(id).action !== undefined;
+  }
+
   /** A transfer has begun. If it fails, the next one needs new evidence. */
   restartPatience(): void {
     for (const voter of this.voters.values()) voter.action = undefined;
@@ -104,8 +132,7 @@ export class Placement {
     const peers = otherVoters(raft);
     const served = peers.filter((peer) => !this.isSilent(peer) && !this.isStarved(peer));
     if (served.length < peersForQuorum(raft)) return this.blockedAppends(report);
-    const match = raft.members.find((member) => member.id === id)?.match ?? 0;
-    if (!served.includes(id) || match < this.voter(id).committedIndex) return undefined;
+    if (!served.includes(id) || this.matchOf(id) < this.voter(id).committedIndex) return undefined;
     const reaches = (peer: MemberId): boolean => peer === id || report.roundTripsUs.has(peer);
     if (!served.every(reaches)) return undefined;
     const gained = peers.filter((peer) => !served.includes(peer) && reaches(peer));
@@ -144,21 +171,28 @@ export class Placement {
   }
 
   private slowLinks(report: LinkReport, lagUs: number): Reason | undefined {
-    const { raft, heartbeatMs } = this.context;
+    const { raft } = this.context;
     const ownUs = this.quorumRoundTripUs(this.links.roundTripsUs());
     const theirsUs = this.quorumRoundTripUs(report.roundTripsUs);
     if (ownUs === undefined || theirsUs === undefined) return undefined;
     // A snapshot can fill the leader's uplink, and a transfer would restart it.
     if (raft.members.some(({ state }) => state === 'StateSnapshot')) return undefined;
     const baseUs = Math.max(theirsUs, this.isChosen ? this.initialRoundTripUs : 0);
-    const limitUs = Math.max(SLOW_FACTOR * baseUs, baseUs + (heartbeatMs * 1000) / 2);
     // The event loop delays both the report and its echo.
-    if (ownUs - 2 * lagUs < limitUs) return undefined;
+    if (ownUs - 2 * lagUs < this.slowLimitUs(baseUs)) return undefined;
     const evidence = {
       'quorum-round-trip': durationText(ownUs),
       'transferee-quorum-round-trip': durationText(theirsUs),
     };
     return { action: 'links-slow', patience: PATIENCE.slow, evidence };
+  }
+
+  private slowLimitUs(baseUs: number): number {
+    return Math.max(SLOW_FACTOR * baseUs, baseUs + (this.context.heartbeatMs * 1000) / 2);
+  }
+
+  private matchOf(id: MemberId): Index {
+    return this.context.raft.members.find((member) => member.id === id)?.match ?? 0;
   }
 
   private markDown(): void {

@@ -12,6 +12,7 @@ import { Downgrades } from './downgrades.js';
 import { Implementations } from './implementations.js';
 import { JoinCompletion } from './join-completion.js';
 import { Leadership, type LeadershipPorts } from '../consensus/leadership.js';
+import type { SuccessorTraits } from '../consensus/successor.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { ServerMetrics } from '../metrics/metrics.js';
 import { PeerUrlCheck } from './peer-url-check.js';
@@ -26,7 +27,7 @@ export type RaftControl = LeadershipPorts['raft'] &
   PromotionPorts['raft'] &
   ReconfigurationPorts['raft'];
 
-export interface AdministrationPorts {
+export interface AdministrationPorts extends SuccessorTraits {
   readonly host: Host;
   readonly log: Logger;
   readonly options: MemberOptions;
@@ -41,7 +42,6 @@ export interface AdministrationPorts {
   readonly appliedIndex: () => Index;
   readonly transport: () => PeerTransport;
   readonly isStalled: (id: MemberId) => boolean;
-  readonly isHealthy: LeadershipPorts['isHealthy'];
   readonly askLeader: AskLeader;
   readonly askPeer: AskPeer;
   readonly isAuthEnabled: () => boolean;

@@ -25,6 +25,7 @@ const MESSAGES = {
     'sending clients to the other members because the storage is stalled; check the disk',
   'wal-slow':
     'applying entries that a quorum has stored without waiting for the slow local WAL; check the disk',
+  'leadership-avoided': 'transferring leadership because this member has --avoid-leadership',
   'proposals-repeated': 'proposing requests again because their term ended without them',
 } as const;
 
@@ -41,7 +42,7 @@ export class FailoverActions {
 
   record(action: keyof typeof MESSAGES, evidence: LogFields): void {
     // A planned leadership transfer repeats proposals too.
-    const level = action === 'proposals-repeated' ? 'info' : 'warn';
+    const level = action === 'proposals-repeated' || action === 'leadership-avoided' ? 'info' : 'warn';
     this.log[level](MESSAGES[action], { action, ...evidence });
     this.metrics.failoverActions.of(action).value += 1;
     this.metrics.lastFailoverAction.of(action).value = Math.floor(this.clock.wallUs() / 1e6);

@@ -24,6 +24,7 @@ import { Peers } from '../consensus/peers.js';
 import { StorageDelays } from '../consensus/storage-delays.js';
 import { StorageHealth, type StorageHealthPorts } from '../consensus/storage-health.js';
 import { StorageStall } from '../consensus/storage-stall.js';
+import type { SuccessorTraits } from '../consensus/successor.js';
 import { Failover } from '../failover/failover.js';
 import type { RaftControl } from '../membership/administration.js';
 import type { FailoverActions } from '../metrics/failover-actions.js';
@@ -127,7 +128,7 @@ export class ReplicatedLog {
       delays: this.storageDelays,
       backlogBytes: () => (ports.options.fastFailover ? ports.booted.wal.backlogBytes() : 0),
       activeSinceUs: (id) => this.transport.activeSinceUs(id),
-      isHealthy: (id) => this.isHealthy(id),
+      ...this.successors,
     });
     this.storageHealth = new StorageHealth({
       ...shared,
@@ -165,9 +166,13 @@ export class ReplicatedLog {
     return this.raft;
   }
 
-  /** Without link reports, every voter counts as healthy. */
-  isHealthy(id: MemberId): boolean {
-    return this.failover?.canServe(id) ?? true;
+  /** Without link reports, every voter counts as healthy and willing to lead. */
+  get successors(): SuccessorTraits {
+    return {
+      isHealthy: (id) => this.failover?.canServe(id) ?? true,
+      avoidsLeadership: (id) => this.failover?.avoidsLeadership(id) ?? false,
+      keepsUp: (id) => this.failover?.keepsUp(id) ?? true,
+    };
   }
 
   walExtent(): WalExtent {
@@ -336,6 +341,7 @@ export class ReplicatedLog {
       ...{ host, raft, transport, actions },
       heartbeatMs: options.heartbeatIntervalMs,
       electionTicks: electionTicks(options),
+      avoidsLeadership: options.avoidsLeadership,
       isUnready: () => this.storageHealth.isUnready,
       scheduleTurn: () => this.scheduleTurn(),
     };

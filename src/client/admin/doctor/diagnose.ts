@@ -3,7 +3,7 @@
 import { addresses } from './address-checks.js';
 import { backup } from './backup-checks.js';
 import type { ClusterFacts, Finding, Observation } from './facts.js';
-import { failover } from './failover-checks.js';
+import { failover, leadership } from './failover-checks.js';
 import { consistency } from './consistency-checks.js';
 import { certificates } from './certificate-checks.js';
 import { lag, quorum, versions } from './member-checks.js';
@@ -25,6 +25,7 @@ const CHECKS = {
   cpu: mainThread,
   disk,
   failover,
+  leadership,
   space,
   scrub,
   compaction,
@@ -33,7 +34,7 @@ const CHECKS = {
   backup,
 };
 
-/** Each check except `addresses`, `recovery`, `traffic`, `cpu` and `failover` has at least one finding. Most need the status of some member. */
+/** Each check except `addresses`, `recovery`, `traffic`, `cpu`, `failover` and `leadership` has at least one finding. Most need the status of some member. */
 export function diagnose(facts: ClusterFacts): Finding[] {
   const checks = facts.members.some(({ status }) => status) ? CHECKS : { recovery, certificates };
   return Object.entries(checks).flatMap(([check, run]) =>

@@ -1,6 +1,8 @@
-// The check of `diagnose` that shows the faults that members have recently hidden from clients.
+// The checks of `diagnose` that show the faults that members have recently hidden from clients, and the
+// members that avoid the leadership.
 
 import type { ClusterFacts, Observation } from './facts.js';
+import type { Metrics } from './metrics-text.js';
 import { labelOf } from './wording.js';
 
 const RECENT_MINUTES = 60;
@@ -15,4 +17,21 @@ export function failover({ members, nowMs }: ClusterFacts): Observation[] {
       return [{ severity: 'info', member: one.id, message }];
     });
   });
+}
+
+export function leadership({ members }: ClusterFacts): Observation[] {
+  const avoiding = members.filter(({ metrics }) => avoidsLeadership(metrics));
+  const isEverywhere = members.every((one) => one.isLearner || avoiding.includes(one));
+  const effect = isEverywhere
+    ? 'So does every voter, so any of them can lead.'
+    : 'It leads only while no healthy voter without the flag can, or after etcdctl move-leader.';
+  return avoiding.map((one) => ({
+    severity: 'info',
+    member: one.id,
+    message: `${labelOf(one)} has --avoid-leadership. ${one.isLearner ? 'The flag has no effect on a learner.' : effect}`,
+  }));
+}
+
+export function avoidsLeadership(metrics: Metrics | undefined): boolean {
+  return metrics?.value('etcd_server_avoids_leadership') === 1;
 }

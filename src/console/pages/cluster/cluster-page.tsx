@@ -6,6 +6,7 @@ import {
   reportedCertificates,
 } from '../../../client/admin/doctor/certificate-checks.js';
 import { releaseOf } from '../../../client/admin/doctor/facts.js';
+import { avoidsLeadership } from '../../../client/admin/doctor/failover-checks.js';
 import { type Cluster, hexOf, type Member } from '../../data/cluster.js';
 import { lagOf, metricsOf } from '../../data/findings.js';
 import { countOf, countText, sizeText } from '../../format/quantities.js';
@@ -121,6 +122,7 @@ function MemberRow({ cluster, member }: MemberProps): VNode {
       </th>
       <td>
         <Role cluster={cluster} member={member} />
+        {avoidsLeadership(metricsOf(member)) && <small>Avoids leadership</small>}
         {status && <small>Version {status.version}</small>}
         {release && <small>etcd-ts {release}</small>}
       </td>
