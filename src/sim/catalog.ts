@@ -3,6 +3,7 @@
 
 import type { Seam } from './simulated-member.js';
 import { simulate } from './simulation.js';
+import { simulateAvoidance } from './suites/avoidance-simulation.js';
 import { simulateBackup } from './suites/backup-simulation.js';
 import { simulateBursts } from './suites/burst-simulation.js';
 import { simulateClusterLeases } from './suites/cluster-leases.js';
@@ -70,6 +71,10 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
   '--failover': {
     about: 'one failed process, machine, disk or link, which clients must not notice',
     run: simulateFailover,
+  },
+  '--avoidance': {
+    about: '--avoid-leadership with crashes, partitions, a far site and failing successors',
+    run: simulateAvoidance,
   },
   '--stalls': {
     about: 'hung disks, which clients with all endpoints must not notice',

@@ -8,6 +8,7 @@ import { Client, type ClientOptions } from '../client/client.js';
 import type { JoinOptions, MemberOptions } from '../config/member-options.js';
 import type { Publication } from '../mvcc/answers.js';
 import type { LogFields } from '../base/log.js';
+import type { Member } from '../embed/member.js';
 import type { Host } from '../host/host.js';
 import type { MemberView } from './checkers/checkers.js';
 import { clusterOptions, nameOf, optionsOf, peerUrlsOf } from './cluster-profile.js';
@@ -69,6 +70,10 @@ export class ClientCluster {
   readonly members: ClusterMember[] = [];
   /** Applied to the members that start from now on. */
   memberOptions: Partial<MemberOptions> = {};
+  /** Overrides them for single members. */
+  optionsOf: (name: string) => Partial<MemberOptions> = () => ({});
+  /** Undefined for this release. */
+  releaseOf: (name: string) => typeof Member | undefined = () => undefined;
   hasV2 = false;
   diskLatencyUsMax = Number.POSITIVE_INFINITY;
   onPublished: (publication: Publication) => void = () => undefined;
@@ -295,6 +300,7 @@ export class ClientCluster {
       drive,
       seam: 'network',
       hasV2: this.hasV2,
+      release: this.releaseOf(name),
       number: this.members.length + 1,
       hostName: name,
       clientPort: CLIENT_PORT,
@@ -306,6 +312,7 @@ export class ClientCluster {
         strictReconfigCheck: false,
         openBatchBytes: OPEN_BATCH_BYTES,
         ...this.memberOptions,
+        ...this.optionsOf(name),
       },
       diskFaults: NO_DISK_FAULTS,
       diskLatency: (kind, sizeBytes, prng, path) =>

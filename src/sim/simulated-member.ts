@@ -81,6 +81,8 @@ export interface SimulatedMemberOptions {
   readonly isCalledDirectly?: boolean;
   /** --enable-v2 (network seam only). */
   readonly hasV2?: boolean;
+  /** The member of another release (network seam only). */
+  readonly release?: typeof Member | undefined;
   /** The way to the other members (direct seam only); not given: there are none. */
   readonly connectPeers?: (host: SimHost, peerHost: PeerHost) => PeerTransport;
   readonly askPeer?: (host: SimHost) => AskPeer;
@@ -400,9 +402,9 @@ class Life {
   }
 
   private bootMember(): void {
-    const { hostName, clientPort, peerPort, member, events } = this.options;
+    const { hostName, clientPort, peerPort, member, events, release = Member } = this.options;
     const address = (port: number) => ({ kind: 'tcp', host: hostName, port }) as const;
-    this.member = new Member({
+    this.member = new release({
       host: this.ports,
       log: this.log,
       options: member,

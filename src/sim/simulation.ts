@@ -53,6 +53,7 @@ export interface SimulationResult {
     | 'bytes'
     | 'sessions'
     | 'failover'
+    | 'avoidance'
     | 'reclaim'
     | 'damage'
     | 'tenants'

@@ -19,6 +19,8 @@ const WAIT = { first: 1, retry: 10 };
 const CALM_TIMEOUTS = 600;
 /** Go etcd hands over for an operator or because it stops. It disconnects within this many timeouts then. */
 const STOP_TIMEOUTS = 5;
+/** After more than `terms` terms in a row that lasted less than `timeouts`, the others have had their chance. */
+const UNREST = { terms: 3, timeouts: 10 };
 
 interface Transfer {
   readonly from: MemberId;
@@ -31,6 +33,8 @@ export class Avoidance {
   private readonly context: FailoverContext;
   private readonly links: Links;
   private term: Term = 0;
+  private termTicks = 0;
+  private shortTerms = 0;
   /** The random part of the election timeout in this term. */
   private jitterTicks = 0;
   private lastLeader: MemberId = 0n;
@@ -58,7 +62,10 @@ export class Avoidance {
       this.term = raft.term;
       this.jitterTicks = host.random.below(electionTicks);
       this.waitedTicks = 0;
+      this.termTicks = 0;
+      this.shortTerms++;
     }
+    if (++this.termTicks === UNREST.timeouts * electionTicks) this.shortTerms = 0;
     if (raft.lead !== 0n) this.lastLeader = raft.lead;
     if (placement === undefined) this.follow();
     else this.lead(placement);
@@ -96,9 +103,9 @@ export class Avoidance {
   private follow(): void {
     const { raft, electionTicks } = this.context;
     if (++this.followedTicks === CALM_TIMEOUTS * electionTicks) this.attempts.clear();
-    // Raft draws a timeout below twice the election timeout.
-    const timeouts = otherVoters(raft).some((id) => this.mayWin(id)) ? 2 : 1;
-    raft.setElectionTimeout(timeouts * electionTicks + this.jitterTicks);
+    const yields = this.shortTerms <= UNREST.terms && otherVoters(raft).some((id) => this.mayWin(id));
+    // The others draw a timeout below twice the election timeout.
+    raft.setElectionTimeout((yields ? 2 : 1) * electionTicks + this.jitterTicks);
   }
 
   private mayWin(id: MemberId): boolean {

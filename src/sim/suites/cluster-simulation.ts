@@ -266,8 +266,11 @@ class ClusterSimulation {
     const places = new RevisionPlaces();
     const isStill = world.streams.config.stream('wall clocks').chance(1, 2);
     const stillClocks = isStill ? new StillClocks() : undefined;
+    const avoidance = world.streams.config.stream('avoidance');
+    const hasAvoidance = profile.options.fastFailover && avoidance.chance(1, 4);
     return ({ name, id, initialCluster }) => {
-      const founder = optionsOf(profile.options, name);
+      const avoidsLeadership = hasAvoidance && avoidance.chance(1, 2);
+      const founder = { ...optionsOf(profile.options, name), avoidsLeadership };
       const initialClusterState = 'existing';
       const node: ClusterNode = new ClusterNode({
         ...{ world, peers, questions, raftRules, places, history, trace, sabotage, stillClocks },
