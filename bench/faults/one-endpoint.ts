@@ -108,7 +108,11 @@ async function measure(fault: Fault, stage: Stage): Promise<Figures[]> {
 
 /** Three members, and a client of a follower. */
 export function killLeader(options: StageOptions): Promise<Figures[]> {
-  return onStage(options, (stage) => measure(FAULTS.kill, stage));
+  return onStage(options, measureKill);
+}
+
+export function measureKill(stage: Stage): Promise<Figures[]> {
+  return measure(FAULTS.kill, stage);
 }
 
 function scenarioOf(fault: Fault, size: number): Scenario {

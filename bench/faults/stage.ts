@@ -38,12 +38,14 @@ export interface StageOptions {
   readonly folder: string;
   readonly size?: number;
   readonly hasProxies?: boolean;
+  /** Flags of single members, by position. */
+  readonly flagsOf?: (cluster: ClusterProcesses) => string[][];
   /** Gives each member a machine of its own. It is unplugged at the end. */
   readonly network?: SeveredNetwork;
 }
 
 export async function onStage<Result>(
-  { kind, folder, size = 3, hasProxies, network }: StageOptions,
+  { kind, folder, size = 3, hasProxies, flagsOf, network }: StageOptions,
   run: (stage: Stage) => Promise<Result>,
 ): Promise<Result> {
   mkdirSync(folder, { recursive: true });
@@ -56,7 +58,7 @@ export async function onStage<Result>(
   programs.after(() => cluster.kill9());
   try {
     if (hasProxies) await proxies.open();
-    await cluster.start(kind.flags);
+    await cluster.start(kind.flags, flagsOf?.(cluster));
     const leader = await cluster.leader();
     const [follower] = cluster.members.filter((member) => member !== leader);
     return await run({ kind, cluster, leader, follower, proxies, programs });

@@ -3,6 +3,7 @@
 //
 //   --rounds N   runs of each scenario on each server, each on a fresh cluster; 5
 
+import { AVOID_LEADERSHIP } from '../faults/avoid-leadership.js';
 import { Machines } from '../faults/machines.js';
 import { ONE_ENDPOINT } from '../faults/one-endpoint.js';
 import { REAL_CLIENTS } from '../faults/real-clients.js';
@@ -25,7 +26,7 @@ function sceneOf({ rows, run }: Scenario): Scene {
 const { values } = parseFlags({
   options: { ...SCENE_OPTIONS, rounds: { type: 'string', default: '5' } },
 });
-const all = { ...REAL_CLIENTS, ...ONE_ENDPOINT };
+const all = { ...REAL_CLIENTS, ...ONE_ENDPOINT, 'avoid-leadership': AVOID_LEADERSHIP };
 const names = Object.keys(all);
 for (const name of selectScenarios(values.rows ?? values.scenes, names)) all[name].prepare?.();
 const machines = new Machines();

@@ -35,6 +35,10 @@ voters:
   storageClass: ''
   # required: one pod per node. preferred: pods may share a node.
   antiAffinity: required
+  # As in a pod's spec. A podAntiAffinity replaces the chart's, and so antiAffinity.
+  affinity: {}
+  # As in a pod's spec. The default labelSelector selects the pods of this group.
+  topologySpreadConstraints: []
   nodeSelector: {}
   tolerations: []
 
@@ -45,6 +49,8 @@ replicas:
   storage: 8Gi
   storageClass: ''
   antiAffinity: preferred
+  affinity: {}
+  topologySpreadConstraints: []
   nodeSelector: {}
   tolerations: []
 

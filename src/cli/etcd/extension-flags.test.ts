@@ -23,6 +23,18 @@ test('an invalid value is reported with the expected syntax', async () => {
   assert.match((await tell(['--quota-backend-bytes=1GiB'])).words, /: parse error$/);
 });
 
+test('--avoid-leadership is read from each source, and needs --fast-failover', async () => {
+  for (const [told, expected] of [
+    [await tell([]), false],
+    [await tell(['--avoid-leadership']), true],
+    [await tell([], { ETCD_AVOID_LEADERSHIP: 'true' }), true],
+    [await tell(['--config-file=f'], {}, 'avoid-leadership: true'), true],
+  ] as const)
+    assert.equal(told.settings?.member.avoidsLeadership, expected);
+  const { words } = await tell(['--avoid-leadership', '--fast-failover=false']);
+  assert.match(words, /cannot be combined with --fast-failover=false/);
+});
+
 test('an invalid combination is not logged as a discovery failure', async () => {
   for (const flag of ['--backup-key-file=key', '--oidc-audience=etcd']) {
     const { exitCode, lines } = await tell([flag]);

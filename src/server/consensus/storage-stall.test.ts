@@ -145,3 +145,17 @@ test('a delay counts only while the member leads', () => {
   assert.equal(f.until(staysBehind, 200, 11), 'wal-behind to 2 at 10');
   assert.equal(f.until(staysBehind, 200, 11), 'wal-behind to 2 at 20');
 });
+
+test('a voter with --avoid-leadership is the successor only if no other can take over', () => {
+  const choose = (changes, tried) => {
+    const { ports, raft } = fixture();
+    raft.members[2].match--;
+    const traits = { avoidsLeadership: (id) => id === 2n, keepsUp: () => true, ...changes };
+    return chooseSuccessor({ ...ports, ...traits }, tried);
+  };
+  assert.equal(choose({}), 3n);
+  assert.equal(choose({}, new Set([3n])), 2n);
+  assert.equal(choose({ keepsUp: (id) => id === 2n }), 2n);
+  assert.equal(choose({ isHealthy: (id) => id === 2n }), 2n);
+  assert.equal(choose({ avoidsLeadership: () => true }), 2n);
+});

@@ -31,7 +31,9 @@ export function chooseSuccessor(
     const flaws = [!isHealthy(id), match < raft.committedIndex, tried?.has(id) === true];
     return [{ id, sinceUs, rank: flaws.reduce((sum, has) => 2 * sum + Number(has), 0) }];
   });
-  const ids = candidates.sort((a, b) => a.rank - b.rank || a.sinceUs - b.sinceUs).map(({ id }) => id);
+  const ids = candidates
+    .sort((a, b) => a.rank - b.rank || a.sinceUs - b.sinceUs)
+    .map(({ id }) => id);
   const [best] = ids;
   if (best === undefined || !avoidsLeadership(best)) return best;
   const isReady = (id: MemberId): boolean => isHealthy(id) && keepsUp(id) && !tried?.has(id);

@@ -103,7 +103,8 @@ export class Avoidance {
   private follow(): void {
     const { raft, electionTicks } = this.context;
     if (++this.followedTicks === CALM_TIMEOUTS * electionTicks) this.attempts.clear();
-    const yields = this.shortTerms <= UNREST.terms && otherVoters(raft).some((id) => this.mayWin(id));
+    const yields =
+      this.shortTerms <= UNREST.terms && otherVoters(raft).some((id) => this.mayWin(id));
     // The others draw a timeout below twice the election timeout.
     raft.setElectionTimeout((yields ? 2 : 1) * electionTicks + this.jitterTicks);
   }

@@ -11,7 +11,12 @@
 import { hex, type Index, type MemberId, type Term } from '../../base/units.js';
 import type { TimerHandle } from '../../host/host.js';
 import { campaignOrder } from './campaign-order.js';
-import { electionTimeoutUs, type FailoverContext, ownCandidacy, peersForQuorum } from './context.js';
+import {
+  electionTimeoutUs,
+  type FailoverContext,
+  ownCandidacy,
+  peersForQuorum,
+} from './context.js';
 import type { Links } from './links.js';
 
 /** With a round trip, the time for the remaining notices, so that all members find the same order. */

@@ -2,7 +2,13 @@
 // member compares only its own monotonic times.
 
 import type { MemberId } from '../../base/units.js';
-import { type Candidacy, encodeCandidacy, encodeLinkReport, LINK_REPORT, type LinkReport } from '../../peer/link-report.js';
+import {
+  type Candidacy,
+  encodeCandidacy,
+  encodeLinkReport,
+  LINK_REPORT,
+  type LinkReport,
+} from '../../peer/link-report.js';
 import { newMessage } from '../../wire/gen/raftpb.js';
 import { electionTimeoutUs, type FailoverContext, otherVoters, ownCandidacy } from './context.js';
 

@@ -42,7 +42,8 @@ export class FailoverActions {
 
   record(action: keyof typeof MESSAGES, evidence: LogFields): void {
     // A planned leadership transfer repeats proposals too.
-    const level = action === 'proposals-repeated' || action === 'leadership-avoided' ? 'info' : 'warn';
+    const level =
+      action === 'proposals-repeated' || action === 'leadership-avoided' ? 'info' : 'warn';
     this.log[level](MESSAGES[action], { action, ...evidence });
     this.metrics.failoverActions.of(action).value += 1;
     this.metrics.lastFailoverAction.of(action).value = Math.floor(this.clock.wallUs() / 1e6);

@@ -193,7 +193,9 @@ class AvoidanceSimulation {
       const { elections } = this;
       await cluster.sleep(500);
       await this.restartAll();
-      const leaders = cluster.members.filter((one) => one.running.isRunning && one.view?.isLeader());
+      const leaders = cluster.members.filter(
+        (one) => one.running.isRunning && one.view?.isLeader(),
+      );
       const isCalm = elections === this.elections && leaders.length === 1 && mayLead(leaders[0]);
       if (!isCalm) calmSinceMs = cluster.nowMs;
       const names = leaders.map(({ name }) => name);

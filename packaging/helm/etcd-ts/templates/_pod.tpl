@@ -39,7 +39,21 @@ spec:
     {{- $defaults = omit $defaults "runAsUser" "runAsGroup" "fsGroup" }}
   {{- end }}
   securityContext: {{ include "etcd-ts.override" (list $defaults $values.podSecurityContext) }}
+  {{- with $group.topologySpreadConstraints }}
+  topologySpreadConstraints:
+    {{- range . }}
+    {{- /* Without a selector, a constraint counts no pod and so has no effect. */}}
+    - {{ include "etcd-ts.override" (list (dict "labelSelector" (dict "matchLabels" (fromYaml $selector))) .) }}
+    {{- end }}
+  {{- end }}
+  {{- $affinity := $group.affinity | default dict }}
   affinity:
+    {{- range $kind, $rules := $affinity }}
+    {{- if $rules }}
+    {{ $kind }}: {{ toJson $rules }}
+    {{- end }}
+    {{- end }}
+    {{- if not $affinity.podAntiAffinity }}
     podAntiAffinity:
       {{- if eq $group.antiAffinity "required" }}
       requiredDuringSchedulingIgnoredDuringExecution:
@@ -55,6 +69,7 @@ spec:
             labelSelector:
               matchLabels: {{- $selector | nindent 16 }}
         {{- end }}
+    {{- end }}
   {{- if $recoveryId }}
   {{- $variables := dict "RECOVERY_ID" $recoveryId "PEER_URL" (include "etcd-ts.peerUrl" (list $ $host)) }}
   {{- with $backup.url }}
