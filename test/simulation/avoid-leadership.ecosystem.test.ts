@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import * as host from '../../src/host/host.js';
+import { DiskError, NetworkError } from '../../src/host/host.js';
 import { simulateAvoidance } from '../../src/sim/suites/avoidance-simulation.js';
 import { checkoutOf } from '../harness/release-checkout.js';
 import { requireTool } from '../harness/required-tools.js';
@@ -19,8 +19,8 @@ const load = (path: string) => import(pathToFileURL(join(RELEASE_1_0_0, 'dist/sr
 test('the leadership settles beside members of 1.0.0', { skip }, async () => {
   const [{ Member }, theirHost] = [await load('embed/member.js'), await load('host/host.js')];
   // The simulated disk and network throw the error classes of this build.
-  for (const name of ['DiskError', 'NetworkError'] as const) {
-    const value = (error: unknown): boolean => error instanceof host[name];
+  for (const [name, ours] of Object.entries({ DiskError, NetworkError })) {
+    const value = (error: unknown): boolean => error instanceof ours;
     Object.defineProperty(theirHost[name], Symbol.hasInstance, { value });
   }
   const failures = [];
