@@ -97,8 +97,8 @@ class AvoidanceSimulation {
 
   /** The last voter is the third site. */
   private async start(): Promise<void> {
-    const { cluster, prng } = this;
-    const otherRelease = this.otherRelease;
+    const { cluster } = this;
+    const [prng, otherRelease] = [this.prng, this.otherRelease];
     const voters = [2, 3, 3, 3, 3, 5, 5][prng.below(7)];
     const flagged = prng.chance(2, 3) ? 1 : prng.between(2, voters);
     const names = Array.from({ length: voters }, (_, i) => nameOf(i + 1));
