@@ -32,8 +32,8 @@ import { ExpiryMonitor, type MonitoredSide } from '../rpc/tls/expiry-monitor.js'
 import { removesAllPeers } from '../server/consensus/committed-removals.js';
 import { Server } from '../server/server.js';
 import { BackupError } from '../host/object-store.js';
-import { Backup } from '../server/backup/backup.js';
-import { BackupTarget } from '../server/backup/target.js';
+import { Backup } from '../backup/backup.js';
+import { BackupTarget } from '../backup/target.js';
 import { backupMetrics } from '../server/metrics/backup-metrics.js';
 import { reportListeners } from './listener-metrics.js';
 import { PeerTls } from './peer-tls.js';

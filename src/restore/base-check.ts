@@ -2,8 +2,8 @@
 
 import type { Host } from '../host/host.js';
 import type { BackupError } from '../host/object-store.js';
-import { type Comparison, compareBase, type References } from '../server/backup/base-comparison.js';
-import { ScratchDatabase } from '../server/backup/scratch-database.js';
+import { type Comparison, compareBase, type References } from '../backup/base-comparison.js';
+import { ScratchDatabase } from '../backup/scratch-database.js';
 import type { Base, TimelineSettings } from '../storage/archive/names.js';
 import type { Archive } from './archive-reader.js';
 

@@ -4,7 +4,7 @@ import { assert } from '../base/assert.js';
 import { concatBytes } from '../base/bytes.js';
 import { type EtcdError, isEtcdError } from '../base/errors.js';
 import type { RangeResult } from '../mvcc/answers.js';
-import type { DatabaseCopy } from '../server/backup/database-copy.js';
+import type { DatabaseCopy } from '../backup/database-copy.js';
 import type { State } from '../server/state/state.js';
 import type { ChangeRecord } from '../storage/archive/records.js';
 import {

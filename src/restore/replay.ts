@@ -4,8 +4,8 @@ import { assert } from '../base/assert.js';
 import { MEMBER_DEFAULTS } from '../config/member-options.js';
 import type { Host } from '../host/host.js';
 import { BackupError } from '../host/object-store.js';
-import type { References } from '../server/backup/base-comparison.js';
-import { DatabaseCopy } from '../server/backup/database-copy.js';
+import type { References } from '../backup/base-comparison.js';
+import { DatabaseCopy } from '../backup/database-copy.js';
 import { markOf } from '../storage/archive/envelope.js';
 import {
   type ArchiveObject,

@@ -9,12 +9,12 @@ export const BACKUP_BUGS: readonly Bug[] = [
     simulation: 'disasters',
     edits: [
       {
-        file: 'src/server/backup/expiry.ts',
+        file: 'src/backup/expiry.ts',
         find: 'ages.get(base) === retentionMs && base.timeMs <= cutoffMs',
         replace: 'base.timeMs <= cutoffMs',
       },
       {
-        file: 'src/server/backup/steady-clock.ts',
+        file: 'src/backup/steady-clock.ts',
         find: 'Math.abs(offsetMs - this.offsetMs) >= JUMP_MS_MIN',
         replace: 'false',
       },
@@ -40,7 +40,7 @@ export const BACKUP_BUGS: readonly Bug[] = [
     simulation: 'disasters',
     edits: [
       {
-        file: 'src/server/backup/base-schedule.ts',
+        file: 'src/backup/base-schedule.ts',
         find: 'check.isDamaged && mayRepair',
         replace: 'false',
       },
@@ -53,7 +53,7 @@ export const BACKUP_BUGS: readonly Bug[] = [
     simulation: 'disasters',
     edits: [
       {
-        file: 'src/server/backup/base-audit.ts',
+        file: 'src/backup/base-audit.ts',
         find: ': this.record(subject, result, next)',
         replace: ": this.record(subject, { kind: 'verified' }, next)",
       },
@@ -66,7 +66,7 @@ export const BACKUP_BUGS: readonly Bug[] = [
     simulation: 'disasters',
     edits: [
       {
-        file: 'src/server/backup/ancestry.ts',
+        file: 'src/backup/ancestry.ts',
         find: 'this.found.get(id) === textOf(tip)',
         replace: 'this.found.has(id)',
       },

@@ -33,6 +33,7 @@ const RANKS: Readonly<Record<string, number>> = {
   config: 6,
   server: 7,
   api: 8,
+  backup: 8,
   embed: 9,
   format: 9,
   proxy: 9,

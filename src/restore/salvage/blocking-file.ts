@@ -2,7 +2,7 @@
 // writes in flight, which damage whatever uses the file next.
 
 import { type DiskDone, DiskError, type DiskFile, type Timers } from '../../host/host.js';
-import { guardedFile } from '../../server/backup/guarded-host.js';
+import { guardedFile } from '../../backup/guarded-host.js';
 
 export function blockingFile(file: DiskFile, timers: Timers): DiskFile {
   const run = (change: () => void, done: DiskDone): void => {

@@ -6,7 +6,7 @@ import { silentLogger as logger } from '../../base/log.js';
 import { MEMBER_DEFAULTS } from '../../config/member-options.js';
 import type { DiskFile, Host } from '../../host/host.js';
 import { BackupError } from '../../host/object-store.js';
-import { DatabaseCopy } from '../../server/backup/database-copy.js';
+import { DatabaseCopy } from '../../backup/database-copy.js';
 import type { ChangeRecord } from '../../storage/archive/records.js';
 import { type Backend, BUCKETS } from '../../storage/backend/backend.js';
 import { openBackend } from '../../storage/backend/backend-open.js';

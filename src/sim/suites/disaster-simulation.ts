@@ -21,7 +21,7 @@ import { DATABASE_DAMAGES } from '../faults/database-damage.js';
 import type { SessionSimulationOptions } from './session-simulation.js';
 import type { SimulationResult } from '../simulation.js';
 import { violation } from '../violation.js';
-import { findLocked } from '../../server/backup/locked-timelines.js';
+import { findLocked } from '../../backup/locked-timelines.js';
 
 const FAULTS = 4;
 const RETENTION_MS = 40_000;

@@ -1,6 +1,6 @@
 // A host and a file whose callbacks run inside the caller's error boundary.
 
-import type { DiskFile, Host, Jobs, Passwords, SliceResult, Timers } from '../../host/host.js';
+import type { DiskFile, Host, Jobs, Passwords, SliceResult, Timers } from '../host/host.js';
 
 /** Runs the step, unless an earlier one has failed. */
 type Guard = (step: () => void) => void;

@@ -1,17 +1,17 @@
 // Watches the timelines that the member does not write. It records in markers how they relate to its
 // own history, and reports those that stay until the operator releases them.
 
-import { BACKUP_CHECK_MS } from '../../base/limits.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
+import { BACKUP_CHECK_MS } from '../base/limits.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
 import {
   covers,
   type Extent,
   Lineage,
   releaseOf,
   validMarkers,
-} from '../../storage/archive/lineage.js';
-import { findExtent } from '../../storage/archive/listing.js';
-import type { Point, Timeline } from '../../storage/archive/names.js';
+} from '../storage/archive/lineage.js';
+import { findExtent } from '../storage/archive/listing.js';
+import type { Point, Timeline } from '../storage/archive/names.js';
 import type { Ancestry } from './ancestry.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
 

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createNodeCrypto } from '../../host/node/node-crypto.js';
-import { BackupError } from '../../host/object-store.js';
-import { Envelope } from '../../storage/archive/envelope.js';
+import { createNodeCrypto } from '../host/node/node-crypto.js';
+import { BackupError } from '../host/object-store.js';
+import { Envelope } from '../storage/archive/envelope.js';
 import { findLocked } from './locked-timelines.js';
 
 const crypto = createNodeCrypto();

@@ -3,11 +3,11 @@
 // A run reads what is new since the previous one. On a schedule it reads everything again, to notice
 // later damage. The pause grows with the amount, which bounds the traffic for a large archive.
 
-import { BACKUP_CHECK_MS } from '../../base/limits.js';
-import type { StoreDone } from '../../host/object-store.js';
-import { listSegments } from '../../storage/archive/listing.js';
-import { type Base, dataBytesOf, type Point, type Segment } from '../../storage/archive/names.js';
-import { checkObject, isDamage } from '../../storage/archive/object-reading.js';
+import { BACKUP_CHECK_MS } from '../base/limits.js';
+import type { StoreDone } from '../host/object-store.js';
+import { listSegments } from '../storage/archive/listing.js';
+import { type Base, dataBytesOf, type Point, type Segment } from '../storage/archive/names.js';
+import { checkObject, isDamage } from '../storage/archive/object-reading.js';
 import type { BackupTarget } from './target.js';
 
 /** The uploader reads its objects again at an average of 64 KiB of data and one object per second. */

@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { concatBytes } from '../../base/bytes.js';
-import { nodeCipher } from '../../host/node/backup/node-backups.js';
-import { createNodeCrypto } from '../../host/node/node-crypto.js';
-import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
-import { readRecords } from '../../storage/archive/records.js';
-import { newEntry } from '../../wire/gen/raftpb.js';
+import { concatBytes } from '../base/bytes.js';
+import { nodeCipher } from '../host/node/backup/node-backups.js';
+import { createNodeCrypto } from '../host/node/node-crypto.js';
+import { Envelope, FRAME_BYTES } from '../storage/archive/envelope.js';
+import { readRecords } from '../storage/archive/records.js';
+import { newEntry } from '../wire/gen/raftpb.js';
 import { ChangeBuffer } from './change-buffer.js';
-import { SEED } from '../../../test/harness/run-settings.js';
+import { SEED } from '../../test/harness/run-settings.js';
 
 const PLAIN = { crypto: createNodeCrypto(), cipher: nodeCipher, key: undefined };
 const CAPACITY_BYTES = 12_800;

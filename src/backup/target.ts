@@ -1,18 +1,18 @@
 // What the parts of continuous backup share: the opened target, and their view of the member.
 
-import { utf8 } from '../../base/bytes.js';
-import type { Logger } from '../../base/log.js';
-import type { MemberId } from '../../base/units.js';
-import type { BackupOptions, MemberOptions } from '../../config/member-options.js';
-import type { Host } from '../../host/host.js';
-import { BackupError, type ObjectStore, type StoreDone } from '../../host/object-store.js';
-import { newNonce, putObject, type Sealing } from '../../storage/archive/envelope.js';
-import { markerName, type Point, type Statement } from '../../storage/archive/names.js';
-import type { Keyring } from '../../storage/archive/object-decoder.js';
-import type { Proposal } from '../requests/propose.js';
-import type { ReadAnswer } from '../requests/read.js';
-import type { Answer } from '../state/applied.js';
-import type { State } from '../state/state.js';
+import { utf8 } from '../base/bytes.js';
+import type { Logger } from '../base/log.js';
+import type { MemberId } from '../base/units.js';
+import type { BackupOptions, MemberOptions } from '../config/member-options.js';
+import type { Host } from '../host/host.js';
+import { BackupError, type ObjectStore, type StoreDone } from '../host/object-store.js';
+import { newNonce, putObject, type Sealing } from '../storage/archive/envelope.js';
+import { markerName, type Point, type Statement } from '../storage/archive/names.js';
+import type { Keyring } from '../storage/archive/object-decoder.js';
+import type { Proposal } from '../server/requests/propose.js';
+import type { ReadAnswer } from '../server/requests/read.js';
+import type { Answer } from '../server/state/applied.js';
+import type { State } from '../server/state/state.js';
 import { ChangeBuffer } from './change-buffer.js';
 import { SteadyClock } from './steady-clock.js';
 

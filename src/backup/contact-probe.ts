@@ -3,8 +3,8 @@
 // A member that is cut off has nothing to upload, and would report a complete backup while the others
 // keep writing. A linearizable read proves that it has applied everything committed before the read.
 
-import { BACKUP_SURVEY_MS } from '../../base/limits.js';
-import type { BackupError } from '../../host/object-store.js';
+import { BACKUP_SURVEY_MS } from '../base/limits.js';
+import type { BackupError } from '../host/object-store.js';
 import { type BackedUpMember, catchUp } from './target.js';
 
 export class ContactProbe {

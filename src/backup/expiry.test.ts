@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ArchiveLayout, idOf } from '../../../test/doubles/archive-layout.js';
-import { createNodeCrypto } from '../../host/node/node-crypto.js';
-import { BackupError } from '../../host/object-store.js';
+import { ArchiveLayout, idOf } from '../../test/doubles/archive-layout.js';
+import { createNodeCrypto } from '../host/node/node-crypto.js';
+import { BackupError } from '../host/object-store.js';
 import { Expiry } from './expiry.js';
 import { OtherTimelines } from './other-timelines.js';
 

@@ -3,16 +3,16 @@
 // Followers keep them too, so that a new leader can upload what its predecessor did not. Segments
 // and bases end only at a point: an entry with a request ID and a known revision.
 
-import { EMPTY_BYTES } from '../../base/bytes.js';
-import { markOf, type Sealing, tagOf } from '../../storage/archive/envelope.js';
-import type { Link, Point } from '../../storage/archive/names.js';
+import { EMPTY_BYTES } from '../base/bytes.js';
+import { markOf, type Sealing, tagOf } from '../storage/archive/envelope.js';
+import type { Link, Point } from '../storage/archive/names.js';
 import {
   RECORD_HEADER_BYTES,
   readRecord,
   recordEnd,
   writeRecord,
-} from '../../storage/archive/records.js';
-import { type Entry, EntryType } from '../../wire/gen/raftpb.js';
+} from '../storage/archive/records.js';
+import { type Entry, EntryType } from '../wire/gen/raftpb.js';
 
 const BLOCKS = 64;
 

@@ -1,10 +1,10 @@
 // Records in the archive which of its times are unreliable: after a jump of this member's clock, and where
 // this member continues the uploads of one whose clock differs.
 
-import { assert } from '../../base/assert.js';
-import type { StoreDone } from '../../host/object-store.js';
-import { markerName, type Point } from '../../storage/archive/names.js';
-import { utf8 } from '../../base/bytes.js';
+import { assert } from '../base/assert.js';
+import type { StoreDone } from '../host/object-store.js';
+import { markerName, type Point } from '../storage/archive/names.js';
+import { utf8 } from '../base/bytes.js';
 import type { ClockStep } from './steady-clock.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
 

@@ -4,12 +4,12 @@
 // been known for the retention period by monotonic clocks. Time in which no member ran does not count.
 // The member saves for how long it has known each base, so that its running time adds up across restarts.
 
-import { assert } from '../../base/assert.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import { type Extent, releaseOf } from '../../storage/archive/lineage.js';
-import { listTimelines } from '../../storage/archive/listing.js';
-import type { Base, Predecessor, Timeline } from '../../storage/archive/names.js';
-import { checkObject, isDamage } from '../../storage/archive/object-reading.js';
+import { assert } from '../base/assert.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import { type Extent, releaseOf } from '../storage/archive/lineage.js';
+import { listTimelines } from '../storage/archive/listing.js';
+import type { Base, Predecessor, Timeline } from '../storage/archive/names.js';
+import { checkObject, isDamage } from '../storage/archive/object-reading.js';
 import {
   type Anchor,
   basesOf,
@@ -18,8 +18,8 @@ import {
   planExpiry,
   provenAges,
   runDeletions,
-} from '../../storage/archive/retention.js';
-import type { SavedAge } from '../maintenance/retention-file.js';
+} from '../storage/archive/retention.js';
+import type { SavedAge } from '../server/maintenance/retention-file.js';
 import type { BaseVerifier } from './base-verifier.js';
 import type { OtherTimelines } from './other-timelines.js';
 import type { BackupTarget } from './target.js';

@@ -9,8 +9,8 @@ import {
   type AncestryRecord,
   readAncestry,
   saveAncestry,
-} from '../../storage/archive/ancestry-file.js';
-import type { Link, Timeline } from '../../storage/archive/names.js';
+} from '../storage/archive/ancestry-file.js';
+import type { Link, Timeline } from '../storage/archive/names.js';
 import type { ChangeBuffer, Recognition } from './change-buffer.js';
 import type { BackedUpMember } from './target.js';
 

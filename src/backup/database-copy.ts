@@ -4,31 +4,31 @@
 // It is an error boundary. The file may be damaged in ways that break the store's invariants, and that
 // must fail the current operation instead of the process. One operation runs at a time.
 
-import { isError } from '../../base/is-error.js';
-import { createTokens } from '../../auth/token-options.js';
-import type { Tokens } from '../../auth/tokens.js';
-import { AssertionError, assert, fail } from '../../base/assert.js';
-import { silentLogger as log } from '../../base/log.js';
-import { MEMBER_DEFAULTS, type MemberOptions } from '../../config/member-options.js';
-import type { DiskFile, Host } from '../../host/host.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import { DamagedRecord } from '../../mvcc/damaged-record.js';
+import { isError } from '../base/is-error.js';
+import { createTokens } from '../auth/token-options.js';
+import type { Tokens } from '../auth/tokens.js';
+import { AssertionError, assert, fail } from '../base/assert.js';
+import { silentLogger as log } from '../base/log.js';
+import { MEMBER_DEFAULTS, type MemberOptions } from '../config/member-options.js';
+import type { DiskFile, Host } from '../host/host.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import { DamagedRecord } from '../mvcc/damaged-record.js';
 import {
   type ArchiveObject,
   dataBytesOf,
   type TimelineSettings,
-} from '../../storage/archive/names.js';
-import type { ChangeRecord } from '../../storage/archive/records.js';
-import type { BackendOptions } from '../../storage/backend/backend.js';
-import { DamagedFile } from '../../storage/bolt/page.js';
-import { newEntry } from '../../wire/gen/raftpb.js';
-import { ProtobufError } from '../../wire/protobuf.js';
-import { checkBackend, checkRevisions } from '../examination/boot-checks.js';
-import { newMemberMetrics } from '../metrics/metrics.js';
-import { ApplyLoop } from '../state/apply.js';
-import { type Opened, openDatabase } from '../state/open-database.js';
-import { RequestIds } from '../state/request-ids.js';
-import { closeState, type State, StateBuilding } from '../state/state.js';
+} from '../storage/archive/names.js';
+import type { ChangeRecord } from '../storage/archive/records.js';
+import type { BackendOptions } from '../storage/backend/backend.js';
+import { DamagedFile } from '../storage/bolt/page.js';
+import { newEntry } from '../wire/gen/raftpb.js';
+import { ProtobufError } from '../wire/protobuf.js';
+import { checkBackend, checkRevisions } from '../server/examination/boot-checks.js';
+import { newMemberMetrics } from '../server/metrics/metrics.js';
+import { ApplyLoop } from '../server/state/apply.js';
+import { type Opened, openDatabase } from '../server/state/open-database.js';
+import { RequestIds } from '../server/state/request-ids.js';
+import { closeState, type State, StateBuilding } from '../server/state/state.js';
 import { guardedFile, guardedHost } from './guarded-host.js';
 import { StateSummary } from './state-summary.js';
 

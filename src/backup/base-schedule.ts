@@ -1,9 +1,9 @@
 // Decides when the uploader takes a base snapshot, and runs one upload at a time.
 
-import { assert } from '../../base/assert.js';
-import { BACKUP_RETRY_MS, BACKUP_RETRY_MS_MAX, BACKUP_SURVEY_MS } from '../../base/limits.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import type { Point, Predecessor } from '../../storage/archive/names.js';
+import { assert } from '../base/assert.js';
+import { BACKUP_RETRY_MS, BACKUP_RETRY_MS_MAX, BACKUP_SURVEY_MS } from '../base/limits.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import type { Point, Predecessor } from '../storage/archive/names.js';
 import type { Ancestry } from './ancestry.js';
 import type { ArchiveCheck } from './archive-check.js';
 import type { BaseAudit } from './base-audit.js';

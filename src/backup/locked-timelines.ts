@@ -1,15 +1,15 @@
 // Finds the timelines that this member cannot decrypt. Retention keeps those: the member's key may be
 // the wrong one, and such a timeline then the only backup that the operator can restore.
 
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import type { Extent } from '../../storage/archive/lineage.js';
-import { type Base, isEncrypted } from '../../storage/archive/names.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import type { Extent } from '../storage/archive/lineage.js';
+import { type Base, isEncrypted } from '../storage/archive/names.js';
 import {
   checkKey,
   isDamage,
   isWithheld,
   type ObjectSource,
-} from '../../storage/archive/object-reading.js';
+} from '../storage/archive/object-reading.js';
 
 export function findLocked(
   source: ObjectSource,

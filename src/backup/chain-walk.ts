@@ -3,16 +3,16 @@
 // A run continues the previous one. On a schedule it starts again at the base, to notice objects that
 // have disappeared. It follows the rules of restore/history.ts, but in bounded memory.
 
-import { BACKUP_CHECK_MS, BACKUP_SURVEY_MS } from '../../base/limits.js';
-import type { StoreDone } from '../../host/object-store.js';
-import { listSegments } from '../../storage/archive/listing.js';
+import { BACKUP_CHECK_MS, BACKUP_SURVEY_MS } from '../base/limits.js';
+import type { StoreDone } from '../host/object-store.js';
+import { listSegments } from '../storage/archive/listing.js';
 import {
   type Base,
   type Link,
   missingSegmentText,
   type Point,
   type Segment,
-} from '../../storage/archive/names.js';
+} from '../storage/archive/names.js';
 import type { BackupTarget } from './target.js';
 
 /** A segment's parent is further back than this only if two members upload for a long time. */

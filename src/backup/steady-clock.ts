@@ -4,7 +4,7 @@
 // is reported at once, so that a restore refuses the times that it affects, and the previous offset
 // stays in use. If the clock returns, the report is withdrawn. Otherwise the new offset is adopted.
 
-import type { Clock } from '../../host/host.js';
+import type { Clock } from '../host/host.js';
 
 /** A jump of the wall clock that ends sooner than this does not affect the archive's times. */
 const BACKUP_CLOCK_HOLD_MS = 60_000;

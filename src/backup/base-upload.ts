@@ -2,10 +2,10 @@
 //
 // The last piece waits for the segments that lead to the base, so that no gap appears before it.
 
-import type { IncrementalHash } from '../../host/host.js';
-import { BackupError, type StoreDone, type Upload } from '../../host/object-store.js';
-import { BlockWriter } from '../../storage/archive/blocks.js';
-import { Envelope, FRAME_BYTES } from '../../storage/archive/envelope.js';
+import type { IncrementalHash } from '../host/host.js';
+import { BackupError, type StoreDone, type Upload } from '../host/object-store.js';
+import { BlockWriter } from '../storage/archive/blocks.js';
+import { Envelope, FRAME_BYTES } from '../storage/archive/envelope.js';
 import {
   type Base,
   baseName,
@@ -13,8 +13,8 @@ import {
   isCompressedTimeline,
   type Point,
   type Predecessor,
-} from '../../storage/archive/names.js';
-import type { RootPin } from '../../storage/backend/backend.js';
+} from '../storage/archive/names.js';
+import type { RootPin } from '../storage/backend/backend.js';
 import type { Ancestry } from './ancestry.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 

@@ -3,17 +3,17 @@
 // Healthy members have equal summaries at the same log index. So a summary omits the page layout, the
 // progress of a compaction, and the membership and Raft position, which a restore replaces.
 
-import { fromLatin1, latin1 } from '../../base/bytes.js';
-import { Column } from '../../base/column.js';
-import { crc32c } from '../../base/crc32c.js';
-import { isAtLeast36 } from '../../cluster/version-rules.js';
-import { leaseTtlSecondsMin, type MemberOptions } from '../../config/member-options.js';
-import { isNamed } from '../../mvcc/hash.js';
-import type { KeyIndex } from '../../mvcc/index/key-index.js';
-import { KeyValueFields } from '../../mvcc/key-value.js';
-import { Slice } from '../../mvcc/work.js';
-import { decodeLease, encodeLease } from '../../wire/gen/leasepb.js';
-import type { State } from '../state/state.js';
+import { fromLatin1, latin1 } from '../base/bytes.js';
+import { Column } from '../base/column.js';
+import { crc32c } from '../base/crc32c.js';
+import { isAtLeast36 } from '../cluster/version-rules.js';
+import { leaseTtlSecondsMin, type MemberOptions } from '../config/member-options.js';
+import { isNamed } from '../mvcc/hash.js';
+import type { KeyIndex } from '../mvcc/index/key-index.js';
+import { KeyValueFields } from '../mvcc/key-value.js';
+import { Slice } from '../mvcc/work.js';
+import { decodeLease, encodeLease } from '../wire/gen/leasepb.js';
+import type { State } from '../server/state/state.js';
 
 const SMALL_BUCKETS = ['alarm', 'auth', 'authRoles', 'authUsers', 'lease'] as const;
 type SmallBucket = (typeof SMALL_BUCKETS)[number];

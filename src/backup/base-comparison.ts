@@ -4,11 +4,11 @@
 // come from the Raft log and never pass through that database, so they are independent evidence. That
 // also holds for a single-member cluster, and for bases of any release.
 
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import type { HashKvResult } from '../../mvcc/hash.js';
-import type { Base } from '../../storage/archive/names.js';
-import { isDamage } from '../../storage/archive/object-reading.js';
-import type { Anchor } from '../../storage/archive/retention.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import type { HashKvResult } from '../mvcc/hash.js';
+import type { Base } from '../storage/archive/names.js';
+import { isDamage } from '../storage/archive/object-reading.js';
+import type { Anchor } from '../storage/archive/retention.js';
 import type { ScratchDatabase } from './scratch-database.js';
 import type { StateSummary } from './state-summary.js';
 

@@ -3,16 +3,11 @@
 // Cluster ID, index and term prove nothing, because a restored cluster repeats all three. A member
 // continues a timeline only if it has itself applied the very entry at the tip.
 
-import { hex } from '../../base/units.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import { readOrigins } from '../../storage/archive/ancestry-file.js';
-import { listSegments, listTimelines } from '../../storage/archive/listing.js';
-import {
-  isEncrypted,
-  type Link,
-  type Segment,
-  type Timeline,
-} from '../../storage/archive/names.js';
+import { hex } from '../base/units.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import { readOrigins } from '../storage/archive/ancestry-file.js';
+import { listSegments, listTimelines } from '../storage/archive/listing.js';
+import { isEncrypted, type Link, type Segment, type Timeline } from '../storage/archive/names.js';
 import type { Ancestry } from './ancestry.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 

@@ -4,17 +4,17 @@
 // The archive's own evidence comes first (base-comparison.ts). Where it is incomplete, or where the
 // reference may be the damaged one, the members' HashKV at the base's revision decides.
 
-import { isEtcdError } from '../../base/errors.js';
-import { sizeText } from '../../base/quantities.js';
-import { requestTimeoutMs } from '../../config/member-options.js';
-import { verificationShortfallBytes } from '../../config/memory-budgets.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import type { HashKvResult } from '../../mvcc/hash.js';
-import type { AskPeer } from '../../peer/ports.js';
-import { type Base, dataBytesOf } from '../../storage/archive/names.js';
-import { isWithheld } from '../../storage/archive/object-reading.js';
-import type { Anchor } from '../../storage/archive/retention.js';
-import { askHashes } from '../maintenance/peer-hashes.js';
+import { isEtcdError } from '../base/errors.js';
+import { sizeText } from '../base/quantities.js';
+import { requestTimeoutMs } from '../config/member-options.js';
+import { verificationShortfallBytes } from '../config/memory-budgets.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import type { HashKvResult } from '../mvcc/hash.js';
+import type { AskPeer } from '../peer/ports.js';
+import { type Base, dataBytesOf } from '../storage/archive/names.js';
+import { isWithheld } from '../storage/archive/object-reading.js';
+import type { Anchor } from '../storage/archive/retention.js';
+import { askHashes } from '../server/maintenance/peer-hashes.js';
 import { type Comparison, compareBase } from './base-comparison.js';
 import { ScratchDatabase } from './scratch-database.js';
 import type { BackedUpMember, BackupTarget } from './target.js';

@@ -5,12 +5,12 @@
 //
 // A member follows a timeline in either form, compressed or not. As the uploader it begins one in its own.
 
-import { assert } from '../../base/assert.js';
-import { EMPTY_BYTES, utf8 } from '../../base/bytes.js';
-import { BACKUP_RETRY_MS, BACKUP_SURVEY_MS } from '../../base/limits.js';
-import { hex } from '../../base/units.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import { BlockWriter, COMPRESSED_SEGMENT_BYTES_MAX } from '../../storage/archive/blocks.js';
+import { assert } from '../base/assert.js';
+import { EMPTY_BYTES, utf8 } from '../base/bytes.js';
+import { BACKUP_RETRY_MS, BACKUP_SURVEY_MS } from '../base/limits.js';
+import { hex } from '../base/units.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import { BlockWriter, COMPRESSED_SEGMENT_BYTES_MAX } from '../storage/archive/blocks.js';
 import {
   compressedName,
   isCompressedTimeline,
@@ -20,8 +20,8 @@ import {
   startName,
   type TimelineSettings,
   timelineId,
-} from '../../storage/archive/names.js';
-import { RequestKind } from '../../wire/internal-raft-request.js';
+} from '../storage/archive/names.js';
+import { RequestKind } from '../wire/internal-raft-request.js';
 import type { Ancestry } from './ancestry.js';
 import { ClockMarkers } from './clock-markers.js';
 import type { Findings, Survey } from './survey.js';

@@ -7,13 +7,13 @@
 // verdicts of later ones. But if it precedes all verified bases it may be the only sound one, so
 // retention waits until they have been compared with it.
 
-import { assert } from '../../base/assert.js';
-import { utf8 } from '../../base/bytes.js';
-import { BACKUP_RETRY_MS, BACKUP_RETRY_MS_MAX } from '../../base/limits.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import { type Base, type Timeline, verdictName } from '../../storage/archive/names.js';
-import { isDamage, isWithheld } from '../../storage/archive/object-reading.js';
-import { type Anchor, basesOf, ownHistory } from '../../storage/archive/retention.js';
+import { assert } from '../base/assert.js';
+import { utf8 } from '../base/bytes.js';
+import { BACKUP_RETRY_MS, BACKUP_RETRY_MS_MAX } from '../base/limits.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import { type Base, type Timeline, verdictName } from '../storage/archive/names.js';
+import { isDamage, isWithheld } from '../storage/archive/object-reading.js';
+import { type Anchor, basesOf, ownHistory } from '../storage/archive/retention.js';
 import type { Ancestry } from './ancestry.js';
 import { type BaseVerifier, type Verification, withAdvice } from './base-verifier.js';
 import type { Expiry, Listing } from './expiry.js';

@@ -1,25 +1,25 @@
 // Downloads a base snapshot into a temporary file, and applies the segments after it, in steps that are
 // short enough for a serving member. It holds one database at a time.
 
-import { FREE_DISK_SPACE } from '../../base/reclaim-obstacles.js';
-import { assert } from '../../base/assert.js';
-import { concatBytes } from '../../base/bytes.js';
-import { BATCH_BYTES_MAX } from '../../base/limits.js';
-import { sizeText } from '../../base/quantities.js';
-import { type DiskDone, DiskError, type DiskFile, type Host } from '../../host/host.js';
-import { BackupError, type StoreDone } from '../../host/object-store.js';
-import { markOf, type Sealing } from '../../storage/archive/envelope.js';
-import { listSegments } from '../../storage/archive/listing.js';
+import { FREE_DISK_SPACE } from '../base/reclaim-obstacles.js';
+import { assert } from '../base/assert.js';
+import { concatBytes } from '../base/bytes.js';
+import { BATCH_BYTES_MAX } from '../base/limits.js';
+import { sizeText } from '../base/quantities.js';
+import { type DiskDone, DiskError, type DiskFile, type Host } from '../host/host.js';
+import { BackupError, type StoreDone } from '../host/object-store.js';
+import { markOf, type Sealing } from '../storage/archive/envelope.js';
+import { listSegments } from '../storage/archive/listing.js';
 import {
   type Base,
   dataBytesOf,
   type Link,
   type Segment,
   type TimelineSettings,
-} from '../../storage/archive/names.js';
-import { isDamage, type ObjectSource, readObject } from '../../storage/archive/object-reading.js';
-import { type ChangeRecord, readRecord, recordEnd } from '../../storage/archive/records.js';
-import { parentOf } from '../../storage/datadir.js';
+} from '../storage/archive/names.js';
+import { isDamage, type ObjectSource, readObject } from '../storage/archive/object-reading.js';
+import { type ChangeRecord, readRecord, recordEnd } from '../storage/archive/records.js';
+import { parentOf } from '../storage/datadir.js';
 import { DatabaseCopy } from './database-copy.js';
 
 const BATCH_RECORDS = 500;

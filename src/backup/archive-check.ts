@@ -3,8 +3,8 @@
 // Every member checks the names, which needs no quorum. The uploader also reads the objects. The two
 // run independently, so that a long download does not delay the discovery of a missing object.
 
-import { BackupError } from '../../host/object-store.js';
-import type { Base, Point, Timeline } from '../../storage/archive/names.js';
+import { BackupError } from '../host/object-store.js';
+import type { Base, Point, Timeline } from '../storage/archive/names.js';
 import { ChainWalk, type Reach } from './chain-walk.js';
 import { ReadBack, type Reading } from './read-back.js';
 import type { BackedUpMember, BackupTarget } from './target.js';

@@ -6,14 +6,14 @@
 // takes base snapshots, BaseAudit verifies and expires them, and ArchiveCheck looks for lost objects.
 // Nothing here delays the apply loop: if the change buffer overflows, a new timeline begins.
 
-import { assert } from '../../base/assert.js';
-import { hex } from '../../base/units.js';
-import type { TimerHandle } from '../../host/host.js';
-import { BackupError } from '../../host/object-store.js';
-import type { AskPeer } from '../../peer/ports.js';
-import type { Timeline } from '../../storage/archive/names.js';
-import { RetentionFile } from '../maintenance/retention-file.js';
-import type { BackupMetrics } from '../metrics/backup-metrics.js';
+import { assert } from '../base/assert.js';
+import { hex } from '../base/units.js';
+import type { TimerHandle } from '../host/host.js';
+import { BackupError } from '../host/object-store.js';
+import type { AskPeer } from '../peer/ports.js';
+import type { Timeline } from '../storage/archive/names.js';
+import { RetentionFile } from '../server/maintenance/retention-file.js';
+import type { BackupMetrics } from '../server/metrics/backup-metrics.js';
 import { Ancestry } from './ancestry.js';
 import { ArchiveCheck } from './archive-check.js';
 import { BackupHealth } from './backup-health.js';

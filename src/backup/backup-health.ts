@@ -1,7 +1,7 @@
 // Turns what the parts of continuous backup know into its metrics and its failure warning.
 
-import type { BackupError } from '../../host/object-store.js';
-import type { BackupMetrics } from '../metrics/backup-metrics.js';
+import type { BackupError } from '../host/object-store.js';
+import type { BackupMetrics } from '../server/metrics/backup-metrics.js';
 import type { Restorable } from './archive-check.js';
 import type { HeldTimeline } from './other-timelines.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
