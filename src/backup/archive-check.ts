@@ -3,6 +3,7 @@
 // Every member checks the names, which needs no quorum. The uploader also reads the objects. The two
 // run independently, so that a long download does not delay the discovery of a missing object.
 
+import { BACKUP_IDLE_SURVEY_MS, BACKUP_SURVEY_MS } from '../base/limits.js';
 import { BackupError } from '../host/object-store.js';
 import type { Base, Point, Timeline } from '../storage/archive/names.js';
 import { ChainWalk, type Reach } from './chain-walk.js';
@@ -17,6 +18,11 @@ export interface Restorable {
   readonly point: Point;
   /** Its objects were read, not only listed, and its base has the verdict `verified`. */
   readonly isVerified: boolean;
+}
+
+interface Activity {
+  readonly isUploader: boolean;
+  readonly isIdle: boolean;
 }
 
 export class ArchiveCheck {
@@ -84,7 +90,7 @@ export class ArchiveCheck {
   }
 
   /** `timeline` comes from a fresh listing. It is undefined if it has disappeared. */
-  run(timeline: Timeline | undefined, isUploader: boolean): void {
+  run(timeline: Timeline | undefined, { isUploader, isIdle }: Activity): void {
     if (timeline?.id !== this.timeline?.id) this.reach = undefined;
     if (timeline?.id !== this.timeline?.id || !isUploader) this.reading = undefined;
     this.timeline = timeline;
@@ -93,14 +99,16 @@ export class ArchiveCheck {
     }
     const { base } = this;
     if (timeline === undefined || base === undefined) return;
-    if (!this.isWalking) this.checkNames(timeline.id, base);
+    // In an idle cluster, it is enough that the uploader lists a long timeline at each survey.
+    const pageMs = isIdle && !isUploader ? BACKUP_IDLE_SURVEY_MS / 2 : BACKUP_SURVEY_MS;
+    if (!this.isWalking) this.checkNames(timeline.id, base, pageMs);
     const mayRead = isUploader && this.target.clock.monotonicMs() >= this.deniedUntilMs;
-    if (mayRead && !this.isReading) this.checkContents(timeline.id, base);
+    if (mayRead && !this.isReading) this.checkContents(timeline.id, base, isIdle);
   }
 
-  private checkNames(id: string, base: Base): void {
+  private checkNames(id: string, base: Base, pageMs: number): void {
     this.isWalking = true;
-    this.walk.run(id, base, (reach) => {
+    this.walk.run(id, base, pageMs, (reach) => {
       this.isWalking = false;
       if (reach instanceof BackupError) this.onFailure(reach);
       else if (id === this.timeline?.id) {
@@ -110,9 +118,9 @@ export class ArchiveCheck {
     });
   }
 
-  private checkContents(id: string, base: Base): void {
+  private checkContents(id: string, base: Base, isIdle: boolean): void {
     this.isReading = true;
-    this.readBack.run(id, base, (reading) => {
+    this.readBack.run(id, base, isIdle, (reading) => {
       this.isReading = false;
       if (reading instanceof BackupError) this.onReadError(reading);
       else if (id === this.timeline?.id) {

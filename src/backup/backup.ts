@@ -24,6 +24,7 @@ import { ContactProbe } from './contact-probe.js';
 import { Expiry } from './expiry.js';
 import { OtherTimelines } from './other-timelines.js';
 import { Survey } from './survey.js';
+import { SurveySchedule } from './survey-schedule.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
 import { TimelineWriter } from './timeline-writer.js';
 import { UploaderRole } from './uploader-role.js';
@@ -56,6 +57,7 @@ export class Backup {
   private readonly audit: BaseAudit;
   private readonly bases: BaseSchedule;
   private readonly writer: TimelineWriter;
+  private readonly surveys = new SurveySchedule();
   private state: { readonly kind: 'created' | 'running' | 'closed' } | Stopping = {
     kind: 'created',
   };
@@ -68,6 +70,11 @@ export class Backup {
     askPeer: AskPeer,
   ) {
     const onFailure = (error: BackupError): void => this.report(error);
+    // The next survey repeats a failed check.
+    const onCheckFailure = (error: BackupError): void => {
+      this.surveys.onActivity(this.nowMs);
+      this.report(error);
+    };
     const ancestry = new Ancestry(member, target.buffer);
     this.member = member;
     this.target = target;
@@ -75,9 +82,9 @@ export class Backup {
     this.health = new BackupHealth(member, target, metrics);
     this.role = new UploaderRole(member);
     this.contact = new ContactProbe(member, onFailure);
-    this.check = new ArchiveCheck(member, target, onFailure);
+    this.check = new ArchiveCheck(member, target, onCheckFailure);
     this.others = new OtherTimelines(member, target, ancestry, {
-      onFailure,
+      onFailure: onCheckFailure,
       onDeclaredEnded: () => {
         if (this.role.isActive && !this.writer.isPending) this.writer.request('point');
       },
@@ -87,7 +94,7 @@ export class Backup {
     this.agesFile = new RetentionFile(member, `${member.options.dataDir}/member/backup-ages`);
     this.audit = new BaseAudit(member, target, {
       ...{ verifier: this.verifier, expiry: this.expiry, ancestry, onFailure },
-      onVerdict: () => this.writer.request('survey'),
+      onVerdict: () => this.surveys.request(),
     });
     this.bases = new BaseSchedule(member, target, {
       check: this.check,
@@ -100,7 +107,7 @@ export class Backup {
       isReleased: (id) => this.others.isReleased(id),
     });
     this.writer = new TimelineWriter(member, target, {
-      ...{ survey, role: this.role, ancestry, onFailure },
+      ...{ survey, surveys: this.surveys, role: this.role, ancestry, onFailure },
       isUploadingBase: () => this.bases.upload !== undefined,
       onProgress: (baseMs) => this.onProgress(baseMs),
       onReady: () => this.step(),
@@ -147,6 +154,13 @@ export class Backup {
     return this.target.clock.monotonicMs();
   }
 
+  /** Without a leader, the operator may be about to restore, and needs current metrics. */
+  private get isSettled(): boolean {
+    const { writer, check } = this;
+    const isArchived = !writer.isPending && writer.position?.baseMs !== undefined;
+    return isArchived && !check.isDamaged && !check.isRejected && this.member.lead !== 0n;
+  }
+
   private tick(): void {
     this.ticker = this.member.host.timers.after(TICK_MS, () => this.tick());
     this.step();
@@ -157,7 +171,8 @@ export class Backup {
     if (state.kind === 'closed') return;
     assert(state.kind !== 'created', 'a backup works only after its start');
     this.target.buffer.skipTo(this.member.appliedIndex);
-    if (role.followLeadership(writer.isPending)) writer.request('survey');
+    if (role.followLeadership(writer.isPending)) this.surveys.request();
+    if (!this.isSettled) this.surveys.onActivity(this.nowMs);
     bases.step();
     const { position } = writer;
     const tip = position && { timelineId: position.timelineId, index: position.tip.index };
@@ -203,7 +218,7 @@ export class Backup {
     this.agesFile.save(this.expiry.ages());
     this.audit.observe(current);
     this.others.review(timelines, this.writer.position?.timelineId);
-    this.check.run(current, this.role.isActive);
+    this.check.run(current, { isUploader: this.role.isActive, isIdle: this.surveys.isIdle });
   }
 
   /** Without a leader the member may be behind: it may not know the timeline, or a later one. */

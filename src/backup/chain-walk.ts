@@ -3,7 +3,7 @@
 // A run continues the previous one. On a schedule it starts again at the base, to notice objects that
 // have disappeared. It follows the rules of restore/history.ts, but in bounded memory.
 
-import { BACKUP_CHECK_MS, BACKUP_SURVEY_MS } from '../base/limits.js';
+import { BACKUP_CHECK_MS } from '../base/limits.js';
 import type { StoreDone } from '../host/object-store.js';
 import { listSegments } from '../storage/archive/listing.js';
 import {
@@ -32,16 +32,19 @@ export class ChainWalk {
   private readonly ends = new Map<string, boolean>();
   private reach: Reach | undefined;
   private lastIndex = 0;
-  private restartMs = 0;
+  /** When the last run from the base ended, and how many requests it took. */
+  private full = { endMs: 0, pages: 0 };
 
   constructor(target: BackupTarget) {
     this.target = target;
   }
 
-  run(id: string, base: Base, done: StoreDone<Reach>): void {
+  /** Each page of a run from the base delays the next such run by `pageMs`. */
+  run(id: string, base: Base, pageMs: number, done: StoreDone<Reach>): void {
     const { store, clock } = this.target;
     const previous = this.reach;
-    const continues = previous?.base.name === base.name && clock.monotonicMs() < this.restartMs;
+    const restartMs = this.full.endMs + Math.max(BACKUP_CHECK_MS, this.full.pages * pageMs);
+    const continues = previous?.base.name === base.name && clock.monotonicMs() < restartMs;
     let reach = continues ? previous : this.restart(base);
     let pages = 0;
     const visit = (page: readonly Segment[], next: () => void): void => {
@@ -54,10 +57,8 @@ export class ChainWalk {
       if (error !== undefined) return done(error);
       // The parent may be a late upload of another member, which only a full listing shows.
       if (continues && reach.problem !== undefined && previous.problem === undefined)
-        return this.run(id, base, done);
-      // On average, that adds at most one request to each survey.
-      if (!continues)
-        this.restartMs = clock.monotonicMs() + Math.max(BACKUP_CHECK_MS, pages * BACKUP_SURVEY_MS);
+        return this.run(id, base, pageMs, done);
+      if (!continues) this.full = { endMs: clock.monotonicMs(), pages };
       this.reach = reach;
       done(reach);
     });

@@ -5,6 +5,7 @@
 
 import { BACKUP_CHECK_MS } from '../base/limits.js';
 import type { StoreDone } from '../host/object-store.js';
+import { FRAME_BYTES } from '../storage/archive/envelope.js';
 import { listSegments } from '../storage/archive/listing.js';
 import { type Base, dataBytesOf, type Point, type Segment } from '../storage/archive/names.js';
 import { checkObject, isDamage } from '../storage/archive/object-reading.js';
@@ -13,6 +14,8 @@ import type { BackupTarget } from './target.js';
 /** The uploader reads its objects again at an average of 64 KiB of data and one object per second. */
 const BACKUP_REREAD_BYTES_PER_MS = 65.536;
 const BACKUP_REREAD_OBJECT_MS = 1000;
+/** In an idle cluster, it also averages at most two requests per minute. */
+const IDLE_REQUEST_MS = 30_000;
 
 export interface Reading {
   readonly base: Base;
@@ -28,19 +31,22 @@ export class ReadBack {
   /** When the base was read, and the pause that the objects since then add up to. */
   private startedMs = 0;
   private pauseMs = 0;
+  private requests = 0;
 
   constructor(target: BackupTarget) {
     this.target = target;
   }
 
   /** After an error, the next run continues with the object that failed. */
-  run(id: string, base: Base, done: StoreDone<Reading>): void {
+  run(id: string, base: Base, isIdle: boolean, done: StoreDone<Reading>): void {
     const nowMs = this.target.clock.monotonicMs();
-    if (base.name !== this.baseName || nowMs >= this.startedMs + this.pauseMs + BACKUP_CHECK_MS) {
+    const pauseMs = Math.max(this.pauseMs, isIdle ? this.requests * IDLE_REQUEST_MS : 0);
+    if (base.name !== this.baseName || nowMs >= this.startedMs + pauseMs + BACKUP_CHECK_MS) {
       this.baseName = base.name;
       this.end = undefined;
       this.startedMs = nowMs;
       this.pauseMs = 0;
+      this.requests = 0;
     }
     const finish: StoreDone = (error) => {
       if (error !== undefined && !isDamage(error)) done(error);
@@ -62,6 +68,7 @@ export class ReadBack {
         checkObject(this.target, object, (error) => {
           if (error !== undefined) return fail(error);
           this.end = object;
+          this.requests += Math.ceil(object.sizeBytes / FRAME_BYTES);
           this.pauseMs +=
             BACKUP_REREAD_OBJECT_MS + dataBytesOf(object) / BACKUP_REREAD_BYTES_PER_MS;
           readAt(at + 1);

@@ -7,7 +7,7 @@
 
 import { assert } from '../base/assert.js';
 import { EMPTY_BYTES, utf8 } from '../base/bytes.js';
-import { BACKUP_RETRY_MS, BACKUP_SURVEY_MS } from '../base/limits.js';
+import { BACKUP_RETRY_MS } from '../base/limits.js';
 import { hex } from '../base/units.js';
 import { BackupError, type StoreDone } from '../host/object-store.js';
 import { BlockWriter, COMPRESSED_SEGMENT_BYTES_MAX } from '../storage/archive/blocks.js';
@@ -25,6 +25,7 @@ import { RequestKind } from '../wire/internal-raft-request.js';
 import type { Ancestry } from './ancestry.js';
 import { ClockMarkers } from './clock-markers.js';
 import type { Findings, Survey } from './survey.js';
+import type { SurveySchedule } from './survey-schedule.js';
 import { type BackedUpMember, type BackupTarget, catchUp } from './target.js';
 import type { UploaderRole } from './uploader-role.js';
 
@@ -46,6 +47,7 @@ type Lane =
 
 export interface WriterPorts {
   readonly survey: Survey;
+  readonly surveys: SurveySchedule;
   readonly role: UploaderRole;
   readonly ancestry: Ancestry;
   isUploadingBase(): boolean;
@@ -63,7 +65,7 @@ export class TimelineWriter {
   private readonly ports: WriterPorts;
   private readonly clockMarkers: ClockMarkers;
   /** The earliest monotonic time for each activity. */
-  private readonly dueMs = { survey: 0, flush: 0, point: Number.POSITIVE_INFINITY };
+  private readonly dueMs = { flush: 0, point: Number.POSITIVE_INFINITY };
   private lane: Lane = { kind: 'ready', fromMs: 0 };
 
   constructor(member: BackedUpMember, target: BackupTarget, ports: WriterPorts) {
@@ -89,7 +91,7 @@ export class TimelineWriter {
     this.lane = { kind: 'closed' };
   }
 
-  request(activity: 'survey' | 'flush' | 'point'): void {
+  request(activity: 'flush' | 'point'): void {
     this.dueMs[activity] = 0;
   }
 
@@ -101,7 +103,7 @@ export class TimelineWriter {
     if (this.lane.kind !== 'ready' || this.isPaused) return undefined;
     const hasGap = position !== undefined && position.tip.index < buffer.firstIndex;
     if (buffer.pointIndex === 0 || nowMs >= dueMs.point) this.proposePoint();
-    else if (nowMs >= dueMs.survey || (hasGap && isActive)) this.runSurvey();
+    else if (this.ports.surveys.isDue(nowMs) || (hasGap && isActive)) this.runSurvey();
     else if (position !== undefined && isActive) {
       this.extend(position);
       return position;
@@ -110,7 +112,7 @@ export class TimelineWriter {
   }
 
   onBase(id: string, { timeMs }: Point): void {
-    this.request('survey');
+    this.ports.surveys.request();
     if (this.position?.timelineId !== id) return;
     this.position.baseMs = timeMs;
     this.onProgress(this.position);
@@ -133,7 +135,7 @@ export class TimelineWriter {
         this.ports.onFailure(result);
         this.ports.role.onFailure();
         this.pause();
-        this.request('survey');
+        this.ports.surveys.request();
       } else next?.(result);
       this.ports.onReady();
     };
@@ -152,8 +154,7 @@ export class TimelineWriter {
 
   private runSurvey(): void {
     const baseMsBefore = this.position?.baseMs;
-    // A request that arrives during the survey gets another one.
-    this.dueMs.survey = Number.POSITIVE_INFINITY;
+    this.ports.surveys.onStart(this.nowMs);
     this.ports.survey.run(this.task((findings) => this.onSurvey(findings, baseMsBefore)));
   }
 
@@ -165,8 +166,7 @@ export class TimelineWriter {
     const before = this.position;
     // The checks that the listing started did not know a new timeline.
     const isNew = match !== undefined && match.timeline.id !== before?.timelineId;
-    const pauseMs = isNew || this.dueMs.survey === 0 ? BACKUP_RETRY_MS : BACKUP_SURVEY_MS;
-    this.dueMs.survey = this.nowMs + pauseMs;
+    this.ports.surveys.onEnd(this.nowMs, isNew);
     this.position = undefined;
     if (match !== undefined) {
       const { id, bases } = match.timeline;
@@ -217,7 +217,7 @@ export class TimelineWriter {
       member.log.info('began backup timeline', { timeline: id, revision: tip.revision });
       this.position = { timelineId: id, tip, baseMs: undefined };
       // The timelines that this one supersedes are marked before its base is complete.
-      this.request('survey');
+      this.ports.surveys.request();
     });
     this.ports.ancestry.remember(tip);
     this.put(startName(id, tip, target.nonce()), utf8(JSON.stringify(settings)), stored);

@@ -17,6 +17,8 @@ const SLOW_MS = 4000;
 export class SimBucket {
   readonly objects = new Map<string, Uint8Array>();
   faultOf: (hostName: string) => BucketFault | undefined = () => undefined;
+  /** The number of requests so far. */
+  requests = 0;
   /** Whether members may read objects, as opposed to listing them. */
   isReadable = true;
   /** May fail the reads of single objects. */
@@ -37,6 +39,7 @@ export class SimBucket {
       done: StoreDone<Result>,
       effect: () => Result | BackupError,
     ): void => {
+      this.requests++;
       const fault = this.faultOf(hostName);
       const delayMs =
         1 + random.below(LATENCY_MS_MAX) + (fault === 'slow' && isWrite ? SLOW_MS : 0);

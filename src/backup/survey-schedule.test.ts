@@ -1,0 +1,48 @@
+// When a member lists the archive.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SurveySchedule } from './survey-schedule.js';
+
+/** The seconds at which surveys begin. `events` run at their second, before the schedule is asked. */
+function surveysUntil(endSeconds, events = {}, during = {}) {
+  const schedule = new SurveySchedule();
+  const seconds = [];
+  for (let second = 0; second <= endSeconds; second++) {
+    // A monotonic clock starts anywhere.
+    const nowMs = 1_000_000 + 1000 * second;
+    events[second]?.(schedule, nowMs);
+    if (!schedule.isDue(nowMs)) continue;
+    seconds.push(second);
+    schedule.onStart(nowMs);
+    schedule.onEnd(nowMs, during[second]?.(schedule, nowMs) === 'new timeline');
+  }
+  return seconds;
+}
+
+const activity = (schedule, nowMs) => schedule.onActivity(nowMs);
+const request = (schedule) => schedule.request();
+const busyFrom = (first) => [0, 5, 10, 15, 20, 25, 30].map((second) => first + second);
+
+test('after 30 s without activity, a member lists the archive every five minutes', () => {
+  assert.deepEqual(surveysUntil(700), [...busyFrom(0), 330, 630]);
+});
+
+test('activity delays the pause, and adds no survey before it', () => {
+  assert.deepEqual(surveysUntil(340, { 7: activity }), [...busyFrom(0), 35, 40, 340]);
+});
+
+test('activity ends the pause after a second, and delays no survey', () => {
+  assert.deepEqual(surveysUntil(400, { 100: activity }).slice(7), busyFrom(101));
+  assert.deepEqual(surveysUntil(400, { 330: activity }).slice(7), busyFrom(330));
+  assert.deepEqual(surveysUntil(400, {}, { 330: activity }).slice(7), busyFrom(330));
+});
+
+test('a request ends the pause at once', () => {
+  assert.deepEqual(surveysUntil(400, { 100: request }).slice(7), busyFrom(100));
+});
+
+test('a new timeline, or a request during a survey, gets another survey after a second', () => {
+  for (const event of [request, () => 'new timeline'])
+    assert.deepEqual(surveysUntil(400, {}, { 330: event }).slice(7), [330, ...busyFrom(331)]);
+});
