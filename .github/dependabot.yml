@@ -9,6 +9,8 @@ updates:
     groups:
       aws-sdk:
         patterns: ['@aws-sdk/*', '@smithy/*']
+      azure-sdk:
+        patterns: ['@azure/*', '@typespec/*']
     ignore:
       # The types are those of the oldest supported Node.
       - dependency-name: '@types/node'

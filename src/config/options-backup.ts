@@ -8,7 +8,7 @@ export const BACKUP_OPTIONS = optionRows([
     isExtension: true,
     type: 'string',
     standard: '',
-    help: 'Back up continuously to file:///dir or s3://bucket/prefix.',
+    help: 'Back up continuously to file:///dir, s3://bucket/prefix or azblob://container/prefix.',
   },
   {
     name: 'backup-key-file',

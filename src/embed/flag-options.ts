@@ -302,7 +302,7 @@ export interface FlagOptions {
    * `true`.
    */
   readonly authStrictRevocation?: boolean | undefined;
-  /** Back up continuously to file:///dir or s3://bucket/prefix. */
+  /** Back up continuously to file:///dir, s3://bucket/prefix or azblob://container/prefix. */
   readonly backupUrl?: string | undefined;
   /** File with one 256-bit key per line. The first key encrypts the backup. */
   readonly backupKeyFile?: string | undefined;

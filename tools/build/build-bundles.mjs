@@ -32,6 +32,8 @@ const BUNDLES = {
   'jose.cjs': 'node_modules/jose/dist/webapi/index.js',
   'record-yaml.cjs': 'src/format/record-yaml.ts',
   's3-driver.cjs': 'src/host/node/backup/s3-driver.ts',
+  'azure-driver.cjs': 'src/host/node/backup/azure-driver.ts',
+  'proxy-agent.cjs': 'src/host/node/backup/proxy-agent.ts',
   'raft.cjs': 'src/raft/raft.ts',
 };
 
@@ -75,8 +77,8 @@ const BUILTINS_WITHOUT_REQUIRE = {
 };
 
 /**
- * The proxy agents import this optional package only for Negotiate authentication, which the S3 driver
- * does not turn on. An application's bundler would warn that it is missing.
+ * The proxy agents import this optional package only for Negotiate authentication, which the drivers
+ * do not turn on. An application's bundler would warn that it is missing.
  */
 const WITHOUT_KERBEROS = {
   name: 'without-kerberos',
@@ -88,12 +90,40 @@ const WITHOUT_KERBEROS = {
   },
 };
 
+/**
+ * The modules that the Azure SDK imports for what the driver does not use, and their exports: a login
+ * in a browser or with a certificate, the SDK's own proxy support, and CRC-64.
+ */
+const UNUSED_BY_AZURE = {
+  open: 'default',
+  jsonwebtoken: 'default',
+  'http-proxy-agent': 'HttpProxyAgent',
+  'https-proxy-agent': 'HttpsProxyAgent',
+  './crc64.js': 'default',
+};
+
+const WITHOUT_AZURE_EXTRAS = {
+  name: 'without-azure-extras',
+  setup({ onResolve, onLoad }) {
+    onResolve(
+      { filter: new RegExp(`^(${Object.keys(UNUSED_BY_AZURE).join('|')})$`) },
+      ({ path }) => ({ path, namespace: 'unused' }),
+    );
+    onLoad({ filter: /^/, namespace: 'unused' }, ({ path }) => ({
+      contents: `function absent() { throw new Error('${path} is not bundled'); }
+        export { absent as ${UNUSED_BY_AZURE[path]} };`,
+    }));
+  },
+};
+
 const TEXT_CODECS = 'tools/build/text-codecs.mjs';
 const BUILTIN_MODULES = 'tools/build/builtin-modules.mjs';
 const INLINED_FILES = separateBundle(/\/inlined-files\.js$/, './inlined-files.cjs');
 const YAML = separateBundle(/^yaml$/, './yaml.cjs');
 const JOSE = separateBundle(/^jose$/, './jose.cjs');
 const S3_DRIVER = separateBundle(/\/s3-driver\.js$/, './s3-driver.cjs');
+const AZURE_DRIVER = separateBundle(/\/azure-driver\.js$/, './azure-driver.cjs');
+const PROXY_AGENT = separateBundle(/\/proxy-agent\.js$/, './proxy-agent.cjs');
 const RECORD_YAML = separateBundle(/\/record-yaml\.js$/, './record-yaml.cjs');
 
 /** The libraries in all bundles, including the two that inlined-files.cjs holds as text. */
@@ -142,6 +172,9 @@ const EMBED_BANNER = `'use strict';
 const isInPackage = typeof __filename === 'string' && /dist.bin.embed\\.cjs$/.test(__filename);
 const moduleUrl = isInPackage ? require('node:url').pathToFileURL(__filename).href : undefined;`;
 
+/** Only the ES modules of the cloud SDKs can be tree-shaken. */
+const SDK_SETTINGS = { mainFields: ['module', 'main'], minify: true, keepNames: true };
+
 async function settingsOf(name) {
   switch (name) {
     case 'etcd.cjs':
@@ -153,7 +186,15 @@ async function settingsOf(name) {
         plugins: [YAML, INLINED_FILES],
       };
     case 'etcdutl.cjs':
-      return { plugins: [INLINED_FILES, RECORD_YAML] };
+      // Minified to keep the package within its size. Stack traces keep their function names.
+      return {
+        minify: true,
+        keepNames: true,
+        lineLimit: 200,
+        plugins: [INLINED_FILES, RECORD_YAML],
+      };
+    case 'yaml.cjs':
+      return { minify: true, keepNames: true, lineLimit: 200 };
     case 'snapshot-commands.cjs':
       // Minified like the rest of etcdctl, which loads it.
       return { minify: true, lineLimit: 200, plugins: [INLINED_FILES, RECORD_YAML] };
@@ -200,13 +241,14 @@ async function settingsOf(name) {
         plugins: [WEB_MESSAGES, WITHOUT_WEBASSEMBLY],
       };
     case 's3-driver.cjs':
-      // Only the SDK's ES modules can be tree-shaken.
+      return { ...SDK_SETTINGS, plugins: [BUILTINS_WITHOUT_REQUIRE, PROXY_AGENT] };
+    case 'azure-driver.cjs':
       return {
-        mainFields: ['module', 'main'],
-        minify: true,
-        keepNames: true,
-        plugins: [BUILTINS_WITHOUT_REQUIRE, WITHOUT_KERBEROS],
+        ...SDK_SETTINGS,
+        plugins: [BUILTINS_WITHOUT_REQUIRE, PROXY_AGENT, WITHOUT_AZURE_EXTRAS],
       };
+    case 'proxy-agent.cjs':
+      return { ...SDK_SETTINGS, plugins: [BUILTINS_WITHOUT_REQUIRE, WITHOUT_KERBEROS] };
     case 'client.cjs':
       return { inject: [TEXT_CODECS, BUILTIN_MODULES], plugins: [BUILTINS_WITHOUT_REQUIRE] };
     case 'raft.cjs':
@@ -238,7 +280,7 @@ export async function buildBundle(name, { folder = OUTPUT, testPlugins = [] } = 
     // Cached code cannot use import().
     supported: { 'dynamic-import': !CACHED.includes(name) },
     ...settings,
-    plugins: [...testPlugins, ...plugins, JOSE, S3_DRIVER],
+    plugins: [...testPlugins, ...plugins, JOSE, S3_DRIVER, AZURE_DRIVER],
   });
   const shipped = Object.keys(BUNDLES);
   assertShipped(importsIn(metafile), { bundle: name, artefact: 'dist/bin', shipped });

@@ -48,7 +48,7 @@ const FIRST_SEED = SEED + 49;
 const REAL_TIME_TESTS = [
   /\/test\/e2e\//,
   /\/test\/(clusters|compatibility|console)\//,
-  /\/test\/(proof\/(?!bit-rot)|big\/|fuzz\/server-bytes)/,
+  /\/test\/(proof\/(?!bit-rot)|contract\/object-store|big\/|fuzz\/server-bytes)/,
   /\/test\/drill\/(.*\/real\/|drill\.|stories\/restored-with-go)/,
   /\/test\/(documents|interop)\/(?!kubernetes\/.*fixtures)/,
 ];

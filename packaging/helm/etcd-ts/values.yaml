@@ -90,11 +90,11 @@ auth:
   joinSecret: ''
 
 backup:
-  # s3://bucket/prefix, or file:///backup with claimName.
+  # s3://bucket/prefix, azblob://container/prefix?account=NAME, or file:///backup with claimName.
   url: ''
   # A ReadWriteMany claim, mounted at /backup.
   claimName: ''
-  # A secret whose entries become environment variables, such as AWS_ACCESS_KEY_ID.
+  # A secret whose entries become environment variables, such as AWS_ACCESS_KEY_ID or AZURE_STORAGE_KEY.
   envSecret: ''
   # A secret whose entry "key" encrypts the archive.
   keySecret: ''

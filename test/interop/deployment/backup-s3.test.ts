@@ -1,4 +1,4 @@
-// Continuous backup to a real S3 server, and the contract that it shares with a directory.
+// Continuous backup to a real S3 server.
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -10,13 +10,11 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { after, before, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { fromUtf8 } from '../../../src/base/bytes.js';
 import { newHost } from '../../../src/cli/etcdutl/database-file.js';
 import { Client, EtcdError } from '../../../src/client/client.js';
-import type { ObjectPage } from '../../../src/host/object-store.js';
-import { readHistories, resultOf } from '../../../src/restore/archive-reader.js';
+import { readHistories } from '../../../src/restore/archive-reader.js';
 import { rebuild } from '../../../src/restore/replay.js';
 import { archiveAt, etcdutlBackup, untilArchived } from '../../harness/backup-archive.js';
 import { startCluster } from '../../harness/cluster-processes.js';
@@ -52,42 +50,6 @@ async function faultyRoute(t: TestContext): Promise<{ query: string; failures: n
   t.after(() => void server.close());
   route.query = `?endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return route;
-}
-
-for (const url of [pathToFileURL(join(folder, 'a b+é')).href, 's3://bucket/a b+é/']) {
-  test(`${new URL(url).protocol} stores, pages and deletes objects`, {
-    skip: url.startsWith('s3') && skip,
-  }, async (t) => {
-    const { store } = archiveAt(url);
-    t.after(() => store.close());
-    const list = async (prefix: string, from: string) => {
-      const page = await resultOf<ObjectPage>((done) => store.list(prefix, from, done));
-      return [page.objects.map(({ name }) => name), page.hasMore];
-    };
-    const names = Array.from({ length: 1005 }, (_, i) => `small/${i >> 8}/${1000 + i}`);
-    for (let i = 0; i < names.length; i += 50) {
-      const put = (name: string) =>
-        resultOf((done) => store.create(name, 1).write([Uint8Array.of(1)], true, done));
-      await Promise.all(names.slice(i, i + 50).map(put));
-    }
-    assert.deepEqual(await list('small/', ''), [names.slice(0, 1000), true]);
-    await resultOf((done) => store.remove([names[1000], 'small/absent'], done));
-    assert.deepEqual(await list('small/', names[999]), [names.slice(1001), false]);
-
-    const bytes = randomBytes(11_000_000);
-    const upload = store.create('large/object', bytes.length);
-    await resultOf((done) => upload.write([bytes.subarray(0, 6_000_000)], false, done));
-    assert.deepEqual(await list('large/', ''), [[], false]);
-    await resultOf((done) => upload.write([bytes.subarray(6_000_000)], true, done));
-    const read = await resultOf<Uint8Array>((done) =>
-      store.read('large/object', 7, bytes.length - 7, done),
-    );
-    assert.ok(bytes.subarray(7).equals(read));
-    await assert.rejects(
-      resultOf((done) => store.read('large/absent', 0, 1, done)),
-      { kind: 'missing' },
-    );
-  });
 }
 
 test('S3 requests are retried, and errors name their cause', { skip }, async (t) => {

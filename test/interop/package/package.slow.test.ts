@@ -207,7 +207,14 @@ test('the package works in an empty project', async (t) => {
       assert.equal(properties.length, ['diff', 'yaml'].includes(name) ? 2 : 1, name);
     }
     const names = components.map(({ name }) => name);
-    for (const name of ['jose', '@aws-sdk/client-s3', 'bcryptjs', 'preact', 'agent-base'])
+    for (const name of [
+      'jose',
+      '@aws-sdk/client-s3',
+      '@azure/identity',
+      'bcryptjs',
+      'preact',
+      'agent-base',
+    ])
       assert.ok(names.includes(name), name);
   });
 });

@@ -119,7 +119,7 @@ export class SourceReader {
     if (holdsWal(host.disk, walDir)) return readDirectory(name, directory);
     throw new BackupError(
       database === undefined
-        ? 'it has no member/snap/db and no WAL; pass a data directory, a snapshot file, or a backup as a file:// or s3:// URL'
+        ? 'it has no member/snap/db and no WAL; pass a data directory, a snapshot file, or a backup as a file://, s3:// or azblob:// URL'
         : `there is no WAL in ${walDir}. If the member has --wal-dir, pass ${dataDir},WAL_DIR. If the WAL is lost, pass ${dbPath}`,
     );
   }

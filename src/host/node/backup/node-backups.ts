@@ -3,6 +3,8 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { BackupError, type Backups, type Cipher } from '../../object-store.js';
+import type { AzureDriver } from './azure-driver.js';
+import { parseAzureUrl } from './azure-url.js';
 import { brotliOn } from './brotli.js';
 import type { FileDriver } from './file-driver.js';
 import { readKeyFile } from './key-file.js';
@@ -47,7 +49,10 @@ function driverLoader(text: string): () => Promise<StoreDriver> {
   try {
     if (/^file:\/\/\/./i.test(text)) return fileLoader(new URL(text));
     if (/^s3:\/\/[^/?]/i.test(text)) return s3Loader(new URL(text));
-    throw new Error('expected file:///absolute/path or s3://bucket/prefix');
+    if (/^azblob:\/\/[^/?]/i.test(text)) return azureLoader(new URL(text));
+    throw new Error(
+      'expected file:///absolute/path, s3://bucket/prefix or azblob://container/prefix',
+    );
   } catch (error) {
     // The URL is not quoted, because it may contain a secret.
     throw new BackupError(`invalid backup URL: ${(error as Error).message}`);
@@ -68,5 +73,13 @@ function s3Loader(url: URL): () => Promise<S3Driver> {
   return async () => {
     const { S3Driver } = await import('./s3-driver.js');
     return new S3Driver(location);
+  };
+}
+
+function azureLoader(url: URL): () => Promise<AzureDriver> {
+  const location = parseAzureUrl(url, process.env);
+  return async () => {
+    const { AzureDriver } = await import('./azure-driver.js');
+    return new AzureDriver(location);
   };
 }

@@ -1,5 +1,5 @@
 // An HTTP agent that sends each request through the configured proxy, or directly if NO_PROXY
-// names its host. The choice is made per request, because S3 and STS have different hosts.
+// names its host. The choice is made per request, because a target and its identity service differ.
 
 import { setMaxListeners } from 'node:events';
 import { type ClientRequest, Agent as HttpAgent } from 'node:http';
@@ -12,8 +12,11 @@ import { isError } from '../../../base/is-error.js';
 import { socketLookup } from '../dns/host-lookup.js';
 import { bypassesProxy, proxyOf, type Scheme } from '../http/proxy-settings.js';
 
-/** What `http.request` and the AWS SDK use of an agent. */
-interface AgentLike {
+export const CONNECT_TIMEOUT_MS = 10_000;
+export const IDLE_TIMEOUT_MS = 30_000;
+
+/** What `http.request` and the SDKs use of an agent. */
+export interface AgentLike {
   readonly protocol: string;
   readonly defaultPort: number;
   readonly keepAlive: boolean;
@@ -29,9 +32,7 @@ export function proxyAgent(scheme: Scheme, env: NodeJS.ProcessEnv): AgentLike | 
   // An agent does not own a socket until the proxy has responded to CONNECT.
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
-  const direct = asAgentLike(
-    new (secureEndpoint ? HttpsAgent : HttpAgent)({ keepAlive: true, lookup: socketLookup() }),
-  );
+  const direct = directAgent(scheme);
   const proxied = asAgentLike(agentVia(proxy, scheme, closing.signal));
   return {
     protocol: `${scheme}:`,
@@ -61,6 +62,11 @@ export function proxyAgent(scheme: Scheme, env: NodeJS.ProcessEnv): AgentLike | 
   };
 }
 
+export function directAgent(scheme: Scheme): AgentLike {
+  const Agent = scheme === 'https' ? HttpsAgent : HttpAgent;
+  return asAgentLike(new Agent({ keepAlive: true, lookup: socketLookup() }));
+}
+
 /** An invalid proxy fails only the requests that need it: the variable may be meant for others. */
 function agentVia(proxy: URL | Error, scheme: Scheme, signal: AbortSignal): HttpAgent {
   if (isError(proxy)) {
@@ -78,7 +84,7 @@ function asAgentLike(agent: HttpAgent): AgentLike {
   return agent as unknown as AgentLike;
 }
 
-/** Otherwise the proxy's response would be taken for that of S3, and a 403 for a missing permission. */
+/** Otherwise the proxy's response would be taken for the target's, and a 403 for a missing permission. */
 function failIfRefused(request: ClientRequest, proxy: URL): void {
   request.once('proxyConnect', ({ statusCode }: { statusCode: number }) => {
     if (statusCode === 200) return;

@@ -3,11 +3,8 @@
 import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig, NODE_REGION_CONFIG_FILE_OPTIONS } from '@smithy/core/config';
 import { socketLookup } from '../dns/host-lookup.js';
-import { proxyAgent } from './proxy-agent.js';
+import { CONNECT_TIMEOUT_MS, IDLE_TIMEOUT_MS, proxyAgent } from './proxy-agent.js';
 import type { S3Location } from './s3-url.js';
-
-export const IDLE_TIMEOUT_MS = 30_000;
-const CONNECT_TIMEOUT_MS = 10_000;
 
 export function createS3Client(location: S3Location): S3Client {
   const { env } = process;
@@ -25,8 +22,9 @@ export function createS3Client(location: S3Location): S3Client {
     // Uploads carry Content-MD5 instead: many S3-compatible servers reject the SDK's checksums.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
-    // This header makes Node.js serialize the request before the proxy agent has rewritten it.
-    ...((httpAgent || httpsAgent) && { expectContinueHeader: false }),
+    // With this header, the SDK opens a connection for each part, without our name lookup, and
+    // Node.js serializes the request before the proxy agent has rewritten it.
+    expectContinueHeader: false,
     requestHandler: {
       connectionTimeout: CONNECT_TIMEOUT_MS,
       socketTimeout: IDLE_TIMEOUT_MS,

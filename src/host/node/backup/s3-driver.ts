@@ -15,13 +15,12 @@ import {
 } from '@aws-sdk/client-s3';
 import { Md5 } from '@smithy/core/checksum';
 import type { ObjectPage } from '../../object-store.js';
-import { createS3Client, IDLE_TIMEOUT_MS } from './s3-client.js';
+import { type ObjectRequests, PartedUpload } from './parted-upload.js';
+import { IDLE_TIMEOUT_MS } from './proxy-agent.js';
+import { createS3Client } from './s3-client.js';
 import type { S3Encryption, S3Location } from './s3-url.js';
 import type { DriverUpload, StoreDriver } from './store-driver.js';
 
-/** S3 accepts 10,000 parts of at least 5 MiB. The margin covers the envelope. */
-const PART_BYTES_MIN = 5 * 1_048_576;
-const PARTS_MAX = 9000;
 const PARALLEL_DELETES = 16;
 const READ_ATTEMPTS = 3;
 
@@ -70,8 +69,8 @@ export class S3Driver implements StoreDriver {
   }
 
   create(name: string, expectedBytes: number): DriverUpload {
-    const partBytes = Math.max(PART_BYTES_MIN, Math.ceil(expectedBytes / PARTS_MAX));
-    return new S3Upload(this.client, this.address(name), this.location.encryption, partBytes);
+    const requests = new S3Requests(this.client, this.address(name), this.location.encryption);
+    return new PartedUpload(requests, expectedBytes);
   }
 
   /** Not DeleteObjects, which needs a checksum header on which S3-compatible servers disagree. */
@@ -109,49 +108,43 @@ function requireSorted(keys: readonly string[]): void {
   });
 }
 
-/** Object Lock requires a checksum. The SDK's MD5 also works where OpenSSL disables it (FIPS). */
-async function withChecksum(body: Buffer): Promise<{ Body: Buffer; ContentMD5: string }> {
-  const md5 = new Md5();
-  md5.update(body);
-  return { Body: body, ContentMD5: Buffer.from(await md5.digest()).toString('base64') };
-}
-
 interface Address {
   readonly Bucket: string;
   readonly Key: string;
 }
 
-/** An object that takes several writes is uploaded in equal parts, through one buffer. */
-class S3Upload implements DriverUpload {
+class S3Requests implements ObjectRequests {
   private readonly client: S3Client;
   private readonly address: Address;
   private readonly encryption: S3Encryption;
-  private readonly partBytes: number;
   private readonly parts: CompletedPart[] = [];
-  private buffer: Buffer | undefined;
-  private filledBytes = 0;
   private uploadId: string | undefined;
 
-  constructor(client: S3Client, address: Address, encryption: S3Encryption, partBytes: number) {
+  constructor(client: S3Client, address: Address, encryption: S3Encryption) {
     this.client = client;
     this.address = address;
     this.encryption = encryption;
-    this.partBytes = partBytes;
   }
 
-  async write(chunks: readonly Uint8Array[], isLast: boolean): Promise<undefined> {
-    if (isLast && this.buffer === undefined) return this.finish(Buffer.concat(chunks));
-    this.buffer ??= Buffer.allocUnsafe(this.partBytes);
-    for (let rest of chunks) {
-      while (rest.length > 0) {
-        if (this.filledBytes === this.partBytes) await this.sendPart(this.buffer);
-        const piece = rest.subarray(0, this.partBytes - this.filledBytes);
-        this.buffer.set(piece, this.filledBytes);
-        this.filledBytes += piece.length;
-        rest = rest.subarray(piece.length);
-      }
-    }
-    if (isLast) await this.finish(this.buffer.subarray(0, this.filledBytes));
+  async putWhole(body: Buffer): Promise<void> {
+    const content = await withChecksum(body);
+    const object = { ...this.address, ...this.encryption };
+    await this.client.send(new PutObjectCommand({ ...object, ...content }));
+  }
+
+  async putPart(body: Buffer): Promise<void> {
+    const content = await withChecksum(body);
+    const { client, address } = this;
+    const object = { ...address, ...this.encryption };
+    this.uploadId ??= (await client.send(new CreateMultipartUploadCommand(object))).UploadId;
+    const part = { ...address, UploadId: this.uploadId, PartNumber: this.parts.length + 1 };
+    const { ETag } = await client.send(new UploadPartCommand({ ...part, ...content }));
+    this.parts.push({ ETag, PartNumber: part.PartNumber });
+  }
+
+  async complete(): Promise<void> {
+    const upload = { UploadId: this.uploadId, MultipartUpload: { Parts: this.parts } };
+    await this.client.send(new CompleteMultipartUploadCommand({ ...this.address, ...upload }));
   }
 
   async abort(): Promise<void> {
@@ -160,27 +153,11 @@ class S3Upload implements DriverUpload {
       new AbortMultipartUploadCommand({ ...this.address, UploadId: this.uploadId }),
     );
   }
+}
 
-  private async sendPart(body: Buffer): Promise<void> {
-    const { client, address } = this;
-    const object = { ...address, ...this.encryption };
-    this.uploadId ??= (await client.send(new CreateMultipartUploadCommand(object))).UploadId;
-    const part = { UploadId: this.uploadId, PartNumber: this.parts.length + 1 };
-    const content = await withChecksum(body);
-    const { ETag } = await client.send(new UploadPartCommand({ ...address, ...part, ...content }));
-    this.parts.push({ ETag, PartNumber: part.PartNumber });
-    this.filledBytes = 0;
-  }
-
-  private async finish(body: Buffer): Promise<undefined> {
-    const { client, address } = this;
-    if (this.uploadId === undefined) {
-      const content = await withChecksum(body);
-      await client.send(new PutObjectCommand({ ...address, ...this.encryption, ...content }));
-      return;
-    }
-    await this.sendPart(body);
-    const upload = { UploadId: this.uploadId, MultipartUpload: { Parts: this.parts } };
-    await client.send(new CompleteMultipartUploadCommand({ ...address, ...upload }));
-  }
+/** Object Lock requires a checksum. The SDK's MD5 also works where OpenSSL disables it (FIPS). */
+async function withChecksum(body: Buffer): Promise<{ Body: Buffer; ContentMD5: string }> {
+  const md5 = new Md5();
+  md5.update(body);
+  return { Body: body, ContentMD5: Buffer.from(await md5.digest()).toString('base64') };
 }

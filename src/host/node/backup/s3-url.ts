@@ -1,5 +1,7 @@
 // Parses an s3:// backup URL. Errors quote no parameter value, because it may be a secret.
 
+import { isHttpUrl, parsePrefix, parseQuery, type Query } from './url-parts.js';
+
 export interface S3Location {
   readonly bucket: string;
   /** Empty, or ends with a slash. */
@@ -17,8 +19,6 @@ export interface S3Encryption {
   readonly BucketKeyEnabled: boolean | undefined;
 }
 
-type Query = Readonly<Partial<Record<string, string>>>;
-
 const PARAMETERS = ['endpoint', 'region', 'addressing', 'sse', 'sse-kms-key-id', 'sse-bucket-key'];
 /** The suffixes by which the AWS SDK recognizes a directory bucket and its access points. */
 const DIRECTORY_BUCKET = /--xa?-s3$/;
@@ -27,44 +27,28 @@ export function parseS3Url(url: URL): S3Location {
   if (url.username !== '' || url.password !== '') {
     throw new Error('pass credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY');
   }
-  const query = parseQuery(url);
+  // Taken as part of the prefix, this typing error would silently disable encryption.
+  if (/&(addressing|sse[a-z-]*)=/.test(url.host + url.pathname)) {
+    throw new Error('start the parameters with ?, or write & in a prefix as %26');
+  }
+  const query = parseQuery(url, PARAMETERS);
   const { endpoint, region } = query;
   if (url.port !== '' || (endpoint !== undefined && !isHttpUrl(endpoint))) {
     throw new Error('name the server as in s3://bucket/prefix?endpoint=https://host:port');
   }
-  if (url.hash !== '') throw new Error('write # in a prefix as %23');
   if (DIRECTORY_BUCKET.test(url.hostname)) {
     throw new Error(
       `${url.hostname} is a directory bucket, which does not list objects in name order; use a general purpose bucket`,
     );
   }
-  const folders = decodeURIComponent(url.pathname).split('/').filter(Boolean);
   return {
     bucket: url.hostname,
-    prefix: folders.map((folder) => `${folder}/`).join(''),
+    prefix: parsePrefix(url),
     endpoint,
     region,
     addressing: parseChoice(query, 'addressing', ['path', 'virtual']),
     encryption: parseEncryption(query),
   };
-}
-
-function isHttpUrl(text: string): boolean {
-  return /^https?:\/\/./.test(text) && URL.canParse(text);
-}
-
-function parseQuery(url: URL): Query {
-  // Taken as part of the prefix, this typing error would silently disable encryption.
-  if (/&(addressing|sse[a-z-]*)=/.test(url.host + url.pathname)) {
-    throw new Error('start the parameters with ?, or write & in a prefix as %26');
-  }
-  for (const [name, value] of url.searchParams) {
-    if (!PARAMETERS.includes(name)) {
-      throw new Error(`unknown parameter ${JSON.stringify(name)}; use ${PARAMETERS.join(', ')}`);
-    }
-    if (value.includes('?')) throw new Error(`"${name}" contains ?; separate parameters with &`);
-  }
-  return Object.fromEntries(url.searchParams);
 }
 
 function parseEncryption(query: Query): S3Encryption {

@@ -18,6 +18,8 @@ export interface StoreDriver {
   read(name: string, offset: number, length: number): Promise<Uint8Array>;
   create(name: string, expectedBytes: number): DriverUpload;
   remove(names: readonly string[]): Promise<undefined>;
+  /** Replaces the interpretation of system errors and of S3's errors. */
+  diagnose?(error: DriverError): Diagnosis;
   close?(): void;
   /** Further calls wait until one of these has ended. */
   readonly callsMax?: number;
@@ -25,9 +27,18 @@ export interface StoreDriver {
 
 export type Enter = (run: () => void) => void;
 
-interface DriverError extends NodeJS.ErrnoException {
+export interface Diagnosis {
+  readonly cause: string;
+  readonly kind: BackupError['kind'];
+}
+
+export interface DriverError extends NodeJS.ErrnoException {
   /** Set by the AWS SDK. */
   readonly $metadata?: { readonly httpStatusCode?: number };
+}
+
+function diagnose(error: DriverError): Diagnosis {
+  return { cause: causeOf(error), kind: kindOf(error) };
 }
 
 function causeOf({ message, code, $metadata }: DriverError): string {
@@ -72,11 +83,16 @@ export function storeOf(url: string, load: () => Promise<StoreDriver>, enter: En
     work: (driver: StoreDriver) => Promise<Result>,
   ): Promise<void> {
     loading ??= load();
-    const result = await loading
-      .then((driver) => limited(driver, work))
-      .catch((error: DriverError) => {
-        return new BackupError(`cannot ${action} at ${url}: ${causeOf(error)}`, kindOf(error));
-      });
+    let driver: StoreDriver | undefined;
+    let result: Result | BackupError;
+    try {
+      driver = await loading;
+      result = await limited(driver, work);
+    } catch (thrown) {
+      const error = thrown as DriverError;
+      const { cause, kind } = driver?.diagnose?.(error) ?? diagnose(error);
+      result = new BackupError(`cannot ${action} at ${url}: ${cause}`, kind);
+    }
     enter(() => done(result));
   }
 

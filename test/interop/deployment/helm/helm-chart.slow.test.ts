@@ -339,6 +339,10 @@ test('the notes and the prompt name the archive and the point to restore', { ski
   for (const [values, point] of [
     ['restore.time=', 's3://b, the latest state'],
     ['restore.time=2026-01-01T00:00:00Z', 's3://b, time 2026-01-01T00:00:00Z'],
+    [
+      'restore.url=azblob://abc?account=prod,backup.url=azblob://def',
+      'azblob://abc?account=prod, the latest state',
+    ],
     ['restore.url=s3://c,restore.timeline=2', 's3://c, the latest state of timeline 2'],
     ['--set-json=restore.revision=1234567890', 's3://b, revision 1234567890'],
   ]) {

@@ -22,6 +22,7 @@ export interface Tour {
   /** The client port of both members. The peer port is the next one. */
   readonly port: number;
   readonly fileBackup: string;
+  readonly azureBackup: string;
 }
 
 export type Steps = Record<string, (tour: Tour, t: TestContext) => Promise<void>>;
@@ -129,7 +130,14 @@ export const FIRST_MEMBER: Steps = {
 export const OFFLINE: Steps = {
   async 'the licenses of the bundled libraries'({ terminal, artefact }) {
     const names = (await terminal.run(`grep '^# ' '${artefact.licenses}'`)).split(/[,\s]+/);
-    for (const name of ['jose', 'yaml', 'hash-wasm', '@aws-sdk/client-s3', 'preact'])
+    for (const name of [
+      'jose',
+      'yaml',
+      'hash-wasm',
+      '@aws-sdk/client-s3',
+      '@azure/storage-blob',
+      'preact',
+    ])
       assert.ok(names.includes(name), name);
   },
 
@@ -173,6 +181,16 @@ export const SECOND_MEMBER: Steps = {
     await eventually(async () =>
       assert.match(await terminal.run(doctor), /1 of 1 voters up.*^OK +backup /ms),
     );
+  },
+};
+
+export const THIRD_MEMBER: Steps = {
+  async 'a backup in Azure Blob Storage'({ terminal, azureBackup }) {
+    const url = `'${azureBackup}'`;
+    await terminal.run(`${WITH_TLS} put app/key fourth`);
+    await assertBackedUp(terminal, { etcdctl: WITH_TLS, url });
+    await terminal.run(`etcdutl backup restore ${url} ${BACKUP_KEY} --data-dir=from-azure.etcd`);
+    assert.equal(await terminal.run('etcdutl get from-azure.etcd app/key'), 'app/key\nfourth\n');
   },
 };
 

@@ -2,7 +2,7 @@
 // file. A checkout has node_modules and every source, so its tests cannot show that such a part ships.
 //
 // The first member reads a YAML file and backs up to a directory. The second is recovered from that
-// backup, and has mutual TLS and a backup in S3.
+// backup, and has mutual TLS and a backup in S3. The third is the second again, with a backup in Azure.
 
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
@@ -10,6 +10,7 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { SpanCollector } from '../../../doubles/span-collector.js';
+import { AZURE_KEY, findAzurite, startAzurite } from '../../../harness/object-stores/azurite.js';
 import { temporaryFolder } from '../../../harness/folders.js';
 import { freePort } from '../../../harness/free-port.js';
 import { IdentityProvider } from '../../../harness/identity-provider.js';
@@ -25,13 +26,20 @@ import {
   S3_BACKUP,
   SECOND_MEMBER,
   type Steps,
+  THIRD_MEMBER,
   type Tour,
 } from './steps.js';
 import { Terminal } from './terminal.js';
 
+const AZURITE = findAzurite();
+
 /** The `skip` option of a test that runs the tour. */
 export function skipWithoutTour(): false | string {
-  return skipWithoutContainers() || requireTool('minio', MINIO !== undefined);
+  return (
+    skipWithoutContainers() ||
+    requireTool('minio', MINIO !== undefined) ||
+    requireTool('Azurite', AZURITE !== undefined)
+  );
 }
 
 export async function runTour(t: TestContext, artefact: Artefact): Promise<void> {
@@ -52,7 +60,8 @@ export async function runTour(t: TestContext, artefact: Artefact): Promise<void>
   await terminal.write('etcd.yaml', firstConfiguration(tour));
   await serve(['--config-file=etcd.yaml'], FIRST_MEMBER);
   await runSteps(OFFLINE);
-  await serve(secondFlags(tour), SECOND_MEMBER);
+  await serve(laterFlags(tour, S3_BACKUP), SECOND_MEMBER);
+  await serve(laterFlags(tour, tour.azureBackup), THIRD_MEMBER);
   if (artefact.project !== undefined) await runSteps(LIBRARIES);
 }
 
@@ -77,9 +86,12 @@ async function prepare(t: TestContext, artefact: Artefact, terminal: Terminal): 
   t.after(() => Object.assign(process.env, inherited));
   const s3 = await startS3(temporaryFolder(t, 's3'));
   t.after(() => s3.stop());
+  const azurite = await startAzurite(AZURITE ?? '', temporaryFolder(t, 'azurite'));
+  t.after(() => azurite.stop());
   const port = await freePort();
   Object.assign(terminal.env, {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => name.startsWith('AWS_'))),
+    AZURE_STORAGE_KEY: AZURE_KEY,
     ETCDCTL_ENDPOINTS: `127.0.0.1:${port}`,
     ETCDCTL_DIAL_TIMEOUT: '60s',
     ETCDCTL_COMMAND_TIMEOUT: '60s',
@@ -88,7 +100,11 @@ async function prepare(t: TestContext, artefact: Artefact, terminal: Terminal): 
   await terminal.write('jwt.key', privateKey.export({ type: 'sec1', format: 'pem' }));
   await terminal.write('backup.key', randomBytes(32).toString('hex'));
   const home = (await terminal.run('mkdir backups; pwd')).trim();
-  return { artefact, terminal, provider, collector, port, fileBackup: `file://${home}/backups` };
+  const backups = {
+    fileBackup: `file://${home}/backups`,
+    azureBackup: `azblob://backups/tour${azurite.query}`,
+  };
+  return { artefact, terminal, provider, collector, port, ...backups };
 }
 
 function firstConfiguration({ port, provider, collector, fileBackup }: Tour): string {
@@ -113,13 +129,13 @@ distributed-tracing-sampling-rate: 1000000
 `;
 }
 
-function secondFlags({ port }: Tour): string[] {
+function laterFlags({ port }: Tour, backupUrl: string): string[] {
   return [
     '--name=second',
     '--data-dir=second.etcd',
     '--certs-dir=pki/members/second',
     `--advertise-address=127.0.0.1:${port}`,
-    `--backup-url=${S3_BACKUP}`,
+    `--backup-url=${backupUrl}`,
     '--backup-key-file=backup.key',
     '--backup-compress',
   ];
