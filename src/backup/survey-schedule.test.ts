@@ -46,3 +46,20 @@ test('a new timeline, or a request during a survey, gets another survey after a 
   for (const event of [request, () => 'new timeline'])
     assert.deepEqual(surveysUntil(400, {}, { 330: event }).slice(7), [330, ...busyFrom(331)]);
 });
+
+test('activity ends the idle state before the next survey', () => {
+  const schedule = new SurveySchedule();
+  schedule.onStart(0);
+  schedule.onEnd(30_000, false);
+  assert.equal(schedule.isIdle, true);
+  schedule.onActivity(40_000);
+  assert.equal(schedule.isIdle, false);
+});
+
+test('surveys that each cause a request are a second apart', () => {
+  const schedule = new SurveySchedule();
+  schedule.onStart(0);
+  schedule.request();
+  schedule.onEnd(10, false);
+  assert.deepEqual([schedule.isDue(1009), schedule.isDue(1010)], [false, true]);
+});

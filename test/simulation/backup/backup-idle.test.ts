@@ -123,4 +123,49 @@ scenario('a check that fails in an idle cluster is repeated soon', async (cluste
   while (reads === 0) await cluster.sleep(1000);
   await cluster.sleep(6000);
   assert.ok(reads > 1);
+  assert.equal(metric(cluster.leader(), 'failures_total'), 1);
+});
+
+const firstSegment = ({ bucket }) =>
+  [...bucket.objects.keys()].find((name) => name.endsWith('.seg'));
+
+scenario('an idle uploader lists all pages of a long timeline at each survey', async (cluster) => {
+  await cluster.begin(1);
+  await cluster.write('v', 40, 1100);
+  await cluster.sleep(MINUTE_MS);
+  cluster.bucket.objects.delete(firstSegment(cluster));
+  await cluster.sleep(5 * MINUTE_MS);
+  assert.equal((await cluster.restore({})).revision, 41);
+});
+
+scenario('an idle uploader keeps reading a small archive at each survey', async (cluster) => {
+  await cluster.begin(1);
+  await cluster.write('v', 5);
+  await cluster.sleep(15 * MINUTE_MS);
+  let reads = 0;
+  cluster.bucket.onRead = () => void reads++;
+  await cluster.sleep(10 * MINUTE_MS + 2000);
+  assert.equal(reads, 2 * 6);
+});
+
+scenario('a busy uploader finds a damaged segment within a minute', async (cluster) => {
+  await cluster.begin(1);
+  await cluster.write('v', 10);
+  cluster.bucket.objects.get(firstSegment(cluster)).fill(1);
+  await cluster.write('v', 12, 5000);
+  assert.equal((await cluster.ranges())[0].bases.length, 2);
+});
+
+scenario('a busy follower finds a lost segment, and watches until its repair', async (cluster) => {
+  await cluster.begin(3);
+  await cluster.write('v', 3);
+  const follower = cluster.follower();
+  cluster.bucket.objects.delete(firstSegment(cluster));
+  cluster.bucket.faultOf = () => 'full';
+  await cluster.sleep(25_000);
+  assert.equal(metric(follower, 'damaged'), 1);
+  await cluster.sleep(20_000);
+  cluster.bucket.faultOf = () => undefined;
+  await cluster.sleep(MINUTE_MS);
+  assert.equal(metric(follower, 'damaged'), 0);
 });

@@ -38,6 +38,7 @@ test('an invalid URL is rejected with its cause, and without its secret', () => 
     ['azblob://abc?account=prod&key=secret', /unknown parameter "key"/],
     ['azblob://abc?account=prod&endpoint=https://host?sig=secret', /contains \?/],
     ['azblob://abc?account=prod&endpoint=host', /"endpoint" must be/],
+    ['azblob://abc?account=prod&endpoint=ftp://host', /"endpoint" must be/],
     ['azblob://abc?account=prod&endpoint=https://a:secret@host', /"endpoint" must be/],
     ['azblob://abc/a%5Cb?account=prod', /backslash/],
     ['azblob://abc/a.?account=prod', /ends with a dot/],
