@@ -3,10 +3,12 @@
 // The environment selects exactly one kind of credential. There is no chain that tries others, so only
 // an operator who has chosen a managed identity causes requests to the instance metadata service.
 
+import type { PipelinePolicy } from '@azure/core-rest-pipeline';
 import { ManagedIdentityCredential, WorkloadIdentityCredential } from '@azure/identity';
 import { ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
 import type { Scheme } from '../http/proxy-settings.js';
 import { wallMs } from '../real-timers.js';
+import { simplified } from './azure-listing.js';
 import { TokenCache } from './azure-token-cache.js';
 import { transportOver } from './azure-transport.js';
 import type { AzureLocation } from './azure-url.js';
@@ -15,8 +17,23 @@ import { type AgentLike, directAgent, proxyAgent } from './proxy-agent.js';
 /** As for S3: short, because the member repeats what has failed. */
 const RETRIES = { maxTries: 3, retryDelayInMs: 200 };
 
+/** The SDK shows its pipeline only to subclasses. */
+class LeanContainerClient extends ContainerClient {
+  simplifyListings(): void {
+    const policy: PipelinePolicy = {
+      name: 'simplify-listings',
+      async sendRequest(request, next) {
+        const response = await next(request);
+        response.bodyAsText &&= simplified(response.bodyAsText);
+        return response;
+      },
+    };
+    this.storageClientContext.pipeline.addPolicy(policy, { afterPhase: 'Deserialize' });
+  }
+}
+
 export class AzureClient {
-  readonly container: ContainerClient;
+  readonly container: LeanContainerClient;
   private readonly env: NodeJS.ProcessEnv;
   private readonly agents: AgentLike[] = [];
 
@@ -30,10 +47,15 @@ export class AzureClient {
     const sas = env.AZURE_STORAGE_SAS_TOKEN?.trim().replace(/^\?/, '');
     if (key) {
       const credential = new StorageSharedKeyCredential(account, key);
-      this.container = new ContainerClient(url, credential, options);
-    } else if (sas) this.container = new ContainerClient(`${url}?${sas}`, undefined, options);
+      this.container = new LeanContainerClient(url, credential, options);
+    } else if (sas) this.container = new LeanContainerClient(`${url}?${sas}`, undefined, options);
     else
-      this.container = new ContainerClient(url, new TokenCache(this.identity(), wallMs), options);
+      this.container = new LeanContainerClient(
+        url,
+        new TokenCache(this.identity(), wallMs),
+        options,
+      );
+    this.container.simplifyListings();
   }
 
   close(): void {

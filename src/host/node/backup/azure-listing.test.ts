@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { firstPageAfter } from './azure-listing.js';
+import { firstPageAfter, simplified } from './azure-listing.js';
 
 const blob = (name) => ({ name, properties: { contentLength: 1 } });
 const directory = (name) => ({ name, properties: {}, metadata: { hdi_isfolder: 'true' } });
@@ -47,4 +47,17 @@ test('a listing in any other order is an error', async () => {
     firstPageAfter(pagesOf([blob('b'), blob('a')], 2), ''),
     /listed "a" after "b"/,
   );
+});
+
+test('a simplified response keeps every blob, its size and its metadata', () => {
+  const size = '<Content-Length>12</Content-Length>';
+  const metadata = '<Metadata><Name>x</Name><Properties>x</Properties></Metadata>';
+  const xmlWith = (tag, properties) =>
+    `<Blob>${tag}&lt;Properties&gt;</Name><Properties>${properties}</Properties>${metadata}</Blob>`.repeat(
+      2,
+    );
+  const all = `<Etag>1</Etag>\n${size}<Content-MD5/>`;
+  const encoded = '<Name Encoded="true">';
+  assert.equal(simplified(xmlWith('<Name>', all)), xmlWith('<Name Encoded="false">', size));
+  assert.equal(simplified(xmlWith(encoded, all)), xmlWith(encoded, size));
 });

@@ -33,6 +33,20 @@ export async function firstPageAfter(
   return { objects: [], hasMore: false };
 }
 
+/**
+ * Rewrites a response so that the SDK parses it faster, which it does without a pause. It copies a name
+ * that has no attribute character by character, and a store needs no property except the size.
+ * A name cannot contain a tag, because XML escapes it.
+ */
+export function simplified(xml: string): string {
+  return xml
+    .replaceAll('<Blob><Name>', '<Blob><Name Encoded="false">')
+    .replace(/<Properties>.*?<\/Properties>/gs, (all) => {
+      const size = /<Content-Length>\d+<\/Content-Length>/.exec(all);
+      return size === null ? all : `<Properties>${size[0]}</Properties>`;
+    });
+}
+
 function requireSorted(blobs: readonly ListedBlob[]): void {
   let previous = '';
   for (const { name } of blobs) {

@@ -170,6 +170,7 @@ export const SECOND_MEMBER: Steps = {
   },
 
   async 'a compressed and encrypted backup in S3'({ terminal }) {
+    await untilFirstBase(terminal, S3_BACKUP);
     await terminal.run(`${WITH_TLS} put app/key third`);
     await assertBackedUp(terminal, { etcdctl: WITH_TLS, url: S3_BACKUP });
     await terminal.run(`etcdutl backup restore ${S3_BACKUP} ${BACKUP_KEY} --data-dir=from-s3.etcd`);
@@ -187,6 +188,7 @@ export const SECOND_MEMBER: Steps = {
 export const THIRD_MEMBER: Steps = {
   async 'a backup in Azure Blob Storage'({ terminal, azureBackup }) {
     const url = `'${azureBackup}'`;
+    await untilFirstBase(terminal, url);
     await terminal.run(`${WITH_TLS} put app/key fourth`);
     await assertBackedUp(terminal, { etcdctl: WITH_TLS, url });
     await terminal.run(`etcdutl backup restore ${url} ${BACKUP_KEY} --data-dir=from-azure.etcd`);
@@ -232,6 +234,12 @@ async function request(port: number, path: string, options: RequestInit = {}): P
   const text = await response.text();
   assert.equal(response.status, 200, `${path}: ${text}`);
   return text;
+}
+
+/** A write before it would leave no earlier revision to roll back to. */
+async function untilFirstBase(terminal: Terminal, url: string): Promise<void> {
+  const list = () => terminal.run(`etcdutl backup list ${url}`);
+  await eventually(async () => assert.match(await list(), /to revision /), 500, BACKUP_TIMEOUT_MS);
 }
 
 /** Waits until the archive has the current revision, and reads it with both programs. */
