@@ -17,7 +17,7 @@ import { KeysPage } from './pages/keys/keys-page.js';
 import { LeasesPage } from './pages/leases-page.js';
 import { Login } from './pages/login.js';
 import { ManualPage, useManual } from './pages/manual.js';
-import { ServicesPage } from './pages/services-page.js';
+import { ServicesPage } from './pages/services/services-page.js';
 import { SpacePage } from './pages/space-page.js';
 import { TrafficPage } from './pages/traffic-page.js';
 import { AppContext, type Dialog, type Notice } from './ui/context.js';

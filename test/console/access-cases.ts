@@ -112,9 +112,8 @@ export const LOGIN_CASES: Cases = {
     assert.deepEqual(await page.readAll('.list-head button, .key-actions button'), [
       'Search',
       'Export',
-      'Rename or copy',
-      'Copy key',
-      'Rename or copy',
+      'Duplicate prefix',
+      'Duplicate',
     ]);
     await page.go('#keys?key=/locks/deploy');
     await page.read('.panel .complaint', 'Permission denied.');

@@ -238,7 +238,6 @@ export const CLUSTER_CASES: Cases = {
     assert.deepEqual(await page.readAll('.list-head button, .key-actions button'), [
       'Search',
       'Export',
-      'Copy key',
     ]);
     if (hasAuth) {
       await page.click('button', 'Log out');

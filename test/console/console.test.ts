@@ -61,11 +61,7 @@ async function browsing(t: TestContext, browser: Browser): Promise<void> {
   await page.click('.inside a', 'Browse keys at this revision');
   await page.read('.past', 'Viewing the keyspace at revision 41');
   await page.read('.panel', 'The key did not exist at this revision.');
-  assert.deepEqual(
-    await page.readAll('.key-actions button'),
-    ['Copy key'],
-    'the past cannot be changed',
-  );
+  assert.deepEqual(await page.readAll('.key-actions button'), [], 'the past cannot be changed');
   await page.click('.past button', '‹');
   await page.read('pre', 'pg-0');
   await page.click('.past a', 'Back to latest');

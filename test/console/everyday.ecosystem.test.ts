@@ -65,7 +65,7 @@ const CASES = {
     await page.gone('.editor');
   },
 
-  async 'a prefix is renamed and a key is copied, after a preview'({ page, url, client }) {
+  async 'a prefix is renamed and a key is duplicated, after a preview'({ page, url, client }) {
     await putEntries(
       url,
       numbered(150, (n) => [`/old/item-${n}`, n]),
@@ -73,7 +73,7 @@ const CASES = {
     await client.kv.put(`/old/${MARKUP}`, 'leased', { ttlSeconds: 600 });
     await client.kv.put('/new/item-0007', 'kept');
     await page.go('#keys?in=/old/');
-    await page.click('.list-head button', 'Rename or copy');
+    await page.click('.list-head button', 'Rename prefix');
     await page.submit('Preview');
     await page.read('dialog .complaint', 'same as the source');
     await page.assertAccessible();
@@ -97,14 +97,17 @@ const CASES = {
     await page.click('dialog button', 'Close');
     assert.equal((await client.kv.get('/new/item-0007')).text, 'kept');
 
+    // The editor cannot duplicate this value.
+    await client.kv.put('/old/item-0007', '0007\r', { ttlSeconds: 600 });
     await page.go('#keys?key=/old/item-0007');
-    await page.click('.panel button', 'Rename or copy');
-    await page.submit('Preview', { operation: 'copy', destination: '/new/item-0007' });
+    await page.click('.panel button', 'Duplicate');
+    await page.submit('Preview', { destination: '/new/item-0007' });
     await page.click('dialog [name=overwrite]');
-    await page.submit('Copy');
+    await page.submit('Duplicate');
     await page.read('.panel h2', '/new/item-0007');
     for (const key of ['/old/item-0007', '/new/item-0007'])
-      assert.equal((await client.kv.get(key)).text, '0007');
+      assert.equal((await client.kv.get(key)).text, '0007\r');
+    assert.equal((await client.kv.get('/new/item-0007')).lease, 0n);
     await page.click('[aria-label=Dismiss]');
   },
 
@@ -122,19 +125,25 @@ const CASES = {
       url,
       numbered(2000, (n) => [`workers/w-${n}`, `{"Addr":"w-${n}:9000"}`]),
     );
-    assert.match(await page.read('.service tr', 'eu-1a'), /10\.0\.1\.4:8080.*\d+ s left of 60 s/s);
-    await page.read('[aria-label="/shop/cart"]', MARKUP);
-    await page.read('[aria-label=mail]', '1 instance');
+    await page.read('.services tr', 'zone: eu-1a');
+    assert.match(await page.read('.services tr', 'mail'), /1 instance/);
     await mail.close();
-    await page.read('[aria-label=mail]', '0 instances');
-    await page.read('[aria-label=workers]', '2,000 instances');
+    assert.match(await page.read('.services tr', '0 instances'), /^mail/);
+    await page.read('.services tr', '2,000 instances');
     await page.assertAccessible();
-    await page.click('a', 'Show only this service');
-    await page.read('.service', '1–50 of 2,000');
+    await page.click('.services a', '/shop/cart');
+    assert.match(await page.read('.instances tr', 'left of 60 s'), /^10\.0\.1\.4:8080/);
+    assert.deepEqual(await page.readAll('.instances th'), ['Address', 'Labels', 'Time to live']);
+    assert.deepEqual(await page.readAll('.label'), ['zone: eu-1a', 'weight: 10', MARKUP]);
+    await page.assertAccessible();
+    await page.click('.service-title a');
+    await page.click('.services a', 'workers');
+    await page.read('.instances', '1–50 of 2,000');
+    assert.deepEqual(await page.readAll('.instances th'), ['Address', 'Name', 'Time to live']);
     await page.click('button', 'Next');
-    await page.read('.service', 'w-0099:9000');
+    await page.read('.instances', 'w-0099:9000');
     await page.click('button', 'Previous');
-    await page.read('.service', 'w-0000:9000');
+    await page.read('.instances', 'w-0000:9000');
     await Promise.all([first.close(), second.close()]);
     // This instance must outlast the client's access, which ends with authentication.
     await client.kv.put('/shop/cart/3', '{"Addr":"10.0.1.6:8080"}', { ttlSeconds: 3600 });
@@ -220,11 +229,13 @@ const CASES = {
     await page.read('.user', 'ada');
     await page.tab.reload();
     await page.go('#services');
-    await page.read('.service', 'left of 60 min');
-    assert.deepEqual(await page.readAll('.service h3'), ['/shop/cart']);
+    await page.read('.services');
+    assert.deepEqual(await page.readAll('.services tbody th'), ['/shop/cart']);
+    await page.click('.services a');
+    await page.read('.instances', 'left of 60 min');
     await page.go('#keys?in=/shop/');
     await page.read('.badge', 'Live');
-    await page.click('button', 'Rename or copy');
+    await page.click('button', 'Rename prefix');
     await page.submit('Preview', { destination: '/other/' });
     await page.read('dialog .complaint', 'read and write permission for all keys under /other/');
     await page.click('dialog button', 'Cancel');
@@ -232,7 +243,7 @@ const CASES = {
     await page.read('[name=token]');
   },
 
-  async 'a user copies from a prefix that is read-only'({ page, provider }) {
+  async 'a user duplicates from a prefix that is read-only'({ page, provider }) {
     await page.type('[name=token]', await provider.tokenFor('ada'));
     await page.click('.login button', 'Log in');
     await page.read('.user', 'ada');
@@ -241,10 +252,10 @@ const CASES = {
       ['.panel', '/shop/search'],
       ['.list-head', '/shop/flags/'],
     ]) {
-      await page.click(`${scope} button`, 'Rename or copy');
+      await page.click(`${scope} button`, 'Duplicate');
       await page.submit('Preview', { destination });
-      await page.submit('Copy');
-      await page.read('body', `Copied 1 key to ${destination}.`);
+      await page.submit('Duplicate');
+      await page.read('body', `Duplicated 1 key to ${destination}.`);
     }
   },
 };

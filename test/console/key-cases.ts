@@ -75,7 +75,7 @@ export const KEY_CASES: Cases = {
     await page.tab.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     for (const [label, copied] of [
       ['Copy value', text],
-      ['Copy key', '/rule'],
+      ['Copy name', '/rule'],
     ]) {
       await page.click('button', label);
       await page.gone('button', label);
@@ -164,7 +164,7 @@ export const KEY_CASES: Cases = {
     await page.type('textarea', 'up');
     await page.click('button', 'Put new key');
     await page.read('.facts', 'left of 60 min');
-    await page.click('button', 'Duplicate');
+    await page.click('.panel button', 'Duplicate');
     await page.type('[name=key]', '/ttl/copy');
     await page.click('button', 'Put new key');
     await page.read('.panel h2', '/ttl/copy');

@@ -21,8 +21,11 @@ test('rename and copy', async (t) => {
   const put = (entries, options = {}) => putEntries(url, entries, { batchKeys: 20, ...options });
   const plan = (source, destination, options = {}) =>
     planRename(store, { source, destination, isPrefix: true, isCopy: false, ...options }, TASK);
-  const apply = async (planned, { overwrites = false, task = TASK } = {}) => {
-    const result = await new Rename(store, await planned, task).apply({ overwrites });
+  const apply = async (planned, { task = TASK, ...choices } = {}) => {
+    const result = await new Rename(store, await planned, task).apply({
+      overwrites: false,
+      ...choices,
+    });
     return { ...result, skipped: result.skipped.map(({ key, reason }) => `${key}: ${reason}`) };
   };
   const assertKeys = async (expected) => {
@@ -34,7 +37,7 @@ test('rename and copy', async (t) => {
   const aroundWrites = (own, around) => {
     const once = client.once.bind(client);
     own.mock.method(client, 'once', (...call) =>
-      call[1].compare ? around(() => once(...call)) : once(...call),
+      call[1].success?.[0].requestTxn ? around(() => once(...call)) : once(...call),
     );
   };
   const onEmptyStore = (name, body) => deleteAllKeys(url).then(() => t.test(name, body));
@@ -90,7 +93,7 @@ test('rename and copy', async (t) => {
     await assert.rejects(plan('a/', 'a/'), /same as the source/);
   });
 
-  await onEmptyStore('the target has the lease of the source, or none', async () => {
+  await onEmptyStore('a rename keeps the lease of the source, and a copy has none', async () => {
     await ask(url, 'lease/grant', { ID: 7, TTL: 600 });
     await put({ 'a/leased': '1', 'b/plain': 'old' }, { lease: 7 });
     await put({ 'a/plain': '2' });
@@ -100,10 +103,29 @@ test('rename and copy', async (t) => {
       [true, false],
     );
     await apply(planned, { overwrites: true });
-    await apply(plan('b/', 'c/', { isCopy: true }));
-    assert.equal((await store.get('c/leased')).lease, '7');
+    assert.equal((await store.get('b/leased')).lease, '7');
+    const skipped = ['b/leased: has a lease'];
+    assert.deepEqual(await apply(plan('b/', 'c/', { isCopy: true })), { ...complete(1), skipped });
+    await apply(plan('b/', 'd/', { isCopy: true }), { copiesLeased: true });
     await ask(url, 'lease/revoke', { ID: 7 });
-    await assertKeys({ 'b/plain': '2', 'c/plain': '2' });
+    await assertKeys({ 'b/plain': '2', 'c/plain': '2', 'd/leased': '1', 'd/plain': '2' });
+  });
+
+  await onEmptyStore('a key that gets a lease after the preview stays', async () => {
+    await ask(url, 'lease/grant', { ID: 5, TTL: 600 });
+    await put({ a: '' });
+    const planned = await plan('a', 'b');
+    await put({ a: '' }, { lease: 5 });
+    assert.deepEqual((await apply(planned)).skipped, ['a: has a lease']);
+  });
+
+  await onEmptyStore('a key that keeps changing delays no other key', async (own) => {
+    let requests = 0;
+    await put(numbered(16, (n) => [`a/${n}`, '']));
+    aroundWrites(own, (send) => put({ 'a/0003': String(++requests) }).then(send));
+    const skipped = ['a/0003: source keeps changing'];
+    assert.deepEqual(await apply(plan('a/', 'b/')), { ...complete(15), skipped });
+    assert.equal(requests, 5);
   });
 
   await onEmptyStore('an existing key is not overwritten unasked', async () => {

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readInstances } from '../../src/console/data/service-instances.js';
+import { ServiceInstances } from '../../src/console/data/service-instances.js';
 import { ServiceSearch } from '../../src/console/data/service-search.js';
-import { ask } from '../harness/browser/demo-store.js';
+import { ask, remove } from '../harness/browser/demo-store.js';
 import { startServer } from '../harness/built-server.js';
 import { deleteAllKeys, numbered, openStore, putEntries } from './member-store.js';
 
@@ -30,7 +30,15 @@ test('services', async (t) => {
     };
     const search = new ServiceSearch({ ranges }, prefix);
     await search.refresh(signal);
-    return { search, cost };
+    const reader = new ServiceInstances({ ranges });
+    const count = async () => {
+      await reader.refresh(search.services, prefix, signal);
+      return reader.services.map(
+        ({ prefix, instances, isPartial }) =>
+          `${prefix} ${instances.length}${isPartial ? '+' : ''}`,
+      );
+    };
+    return { search, cost, count, reader };
   };
   const onEmptyStore = (name, body) => deleteAllKeys(url).then(() => t.test(name, body));
 
@@ -39,7 +47,9 @@ test('services', async (t) => {
     await put({ 'web/1': ENDPOINT, 'web/canary/1': ENDPOINT, 'db/1': 'starting' });
     const { search, cost } = await start();
     assert.deepEqual([search.services, search.hasMore], [['web/'], false]);
-    assert.deepEqual(cost, { requests: 2, keys: 8, values: 5 });
+    assert.deepEqual(cost, { requests: 3, keys: 9, values: 5 });
+    await search.refresh(signal);
+    assert.equal(cost.requests, 4, 'an unchanged store is not searched');
     await put({ 'db/1': ENDPOINT, 'web/1': ENDPOINT });
     await search.refresh(signal);
     assert.equal(cost.values, 6);
@@ -60,19 +70,64 @@ test('services', async (t) => {
     assert.deepEqual([search.services, search.hasMore], [['web/'], false]);
   });
 
-  await onEmptyStore('thousands of instances are counted and paged, not read', async () => {
+  await onEmptyStore('thousands of instances are read once, and again after a change', async () => {
     await ask(url, 'lease/grant', { ID: 7, TTL: 600 });
     await put(
       numbered(3000, (n) => [`web/${n}`, ENDPOINT]),
       { lease: 7 },
     );
-    const { search, cost } = await start();
-    assert.deepEqual([search.services, search.hasMore, cost.keys], [['web/'], false, 8]);
-    const wanted = { prefix: 'web/', from: 'web/0050', limit: 2 };
-    const { total, offset, instances } = await readInstances(store, wanted, signal);
-    assert.deepEqual([total, offset], [3000, 50]);
-    const rows = instances.map(({ key, lease }) => `${key} ${lease.grantedSeconds}`);
-    assert.deepEqual(rows, ['web/0050 600', 'web/0051 600']);
+    const { search, cost, count, reader } = await start();
+    assert.deepEqual([search.services, search.hasMore, cost.keys], [['web/'], false, 9]);
+    assert.deepEqual(await count(), ['web/ 3000']);
+    assert.equal(reader.services[0].instances[2999].lease, '7');
+    assert.ok(cost.requests < 12, `${cost.requests} requests`);
+    await put({ other: '' });
+    const before = { ...cost };
+    await count();
+    assert.deepEqual(cost, { ...before, requests: before.requests + 1 });
+    await put({ 'web/0007': 'draining' });
+    assert.deepEqual(await count(), ['web/ 2999']);
+    await remove(url, 'web/0008');
+    assert.deepEqual(await count(), ['web/ 2998']);
+    assert.deepEqual(await (await start('web/001')).count(), ['web/ 10']);
+    await ask(url, 'lease/revoke', { ID: 7 });
+    assert.deepEqual(await count(), ['web/ 0']);
+  });
+
+  await onEmptyStore('an instance belongs to the innermost service', async () => {
+    const other = '{"addr":"x","weight":1}';
+    await put({ 'web/1': ENDPOINT, 'web/2': other, 'web/canary/1': ENDPOINT, 'web/eu/3': other });
+    await put({ 'web/unix:///run/web': '{"Addr":"unix:///run/web"}', 'web/text': 'plain' });
+    assert.deepEqual(await (await start()).count(), ['web/ 4', 'web/canary/ 1']);
+  });
+
+  await onEmptyStore('a key that is named like an address is found between others', async () => {
+    await put({ ...numbered(80, (n) => [`web/${n}`, '']), 'web/0043.example:80': ENDPOINT });
+    assert.deepEqual(await (await start()).count(), ['web/ 1']);
+  });
+
+  await onEmptyStore('small services share requests', async () => {
+    for (const id of 'abc') await put(numbered(200, (n) => [`s/${n}/${id}`, ENDPOINT]));
+    const { cost, count } = await start();
+    cost.requests = 0;
+    assert.deepEqual(await count(), Object.keys(numbered(200, (n) => [`s/${n}/ 3`, ''])));
+    assert.ok(cost.requests <= 6, `${cost.requests} requests`);
+  });
+
+  await onEmptyStore('a service among large values is read in part, and once', async () => {
+    await put({ 'a/0': ENDPOINT, 'a/1/1': ENDPOINT, 'b/1': ENDPOINT });
+    await put(
+      numbered(60, (n) => [`a/blob-${n}`, 'x'.repeat(100_000)]),
+      { batchKeys: 10 },
+    );
+    const { cost, count } = await start();
+    cost.values = 0;
+    assert.deepEqual(await count(), ['a/ 1+', 'a/1/ 1', 'b/ 1']);
+    const { values } = cost;
+    assert.ok(values < 30, `${values} values`);
+    await put({ 'a/z': '' });
+    await count();
+    assert.equal(cost.values, values);
   });
 
   await onEmptyStore(
@@ -80,7 +135,7 @@ test('services', async (t) => {
     async () => {
       await put(numbered(1200, (n) => [`s/${n}/1`, ENDPOINT]));
       const { search, cost } = await start();
-      assert.ok(search.hasMore && cost.requests <= 208, `${cost.requests} requests`);
+      assert.ok(search.hasMore && cost.requests <= 209, `${cost.requests} requests`);
       await search.searchMore(signal);
       assert.deepEqual([search.services.length, search.hasMore], [1200, false]);
       await put(numbered(2500, (n) => [`t/${n}`, '']));
@@ -111,7 +166,7 @@ test('services', async (t) => {
     const { search, cost } = await start();
     own.diagnostic(JSON.stringify(cost));
     assert.deepEqual([search.services, search.hasMore], [services, true]);
-    assert.ok(cost.keys <= 2064, `${cost.keys} keys`);
+    assert.ok(cost.keys <= 2065, `${cost.keys} keys`);
     assert.deepEqual((await start('/serv')).search.services, many);
   });
 });

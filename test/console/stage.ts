@@ -26,7 +26,7 @@ export const VIEWS = {
   'changes?in=/service/': '.event',
   'traffic?window=5m': '.traffic tbody tr',
   space: '.treemap a',
-  services: '.service tbody tr',
+  services: '.services tbody tr',
   leases: '.leases tbody tr',
   cluster: 'tbody tr',
   access: '.chip',

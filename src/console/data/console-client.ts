@@ -12,6 +12,7 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { watchMethods } from '../../wire/gen/methods.js';
 import type { UnaryMethod } from '../../wire/method.js';
+import type { Pacer } from './pacer.js';
 
 export class ConsoleClient extends Client {
   /** tools/build/build-console.mjs leaves the code of these out of the bundle. */
@@ -20,8 +21,14 @@ export class ConsoleClient extends Client {
   declare readonly grantLease: never;
   declare readonly openSession: never;
   declare readonly keepAliveResponses: never;
+  pacer: Pacer | undefined;
 
-  once<Q, A>(method: UnaryMethod<Q, A>, request: Partial<Q>, signal?: AbortSignal): Promise<A> {
+  async once<Q, A>(
+    method: UnaryMethod<Q, A>,
+    request: Partial<Q>,
+    signal?: AbortSignal,
+  ): Promise<A> {
+    await this.pacer?.admit(signal);
     return this.caller.unary({ ...method, isRepeatable: false }, method.create(request), {
       signal,
     });
@@ -34,6 +41,7 @@ export class ConsoleClient extends Client {
 
   /** Over plain HTTP. Ends with a progress notification when the watch has reached the present. */
   async *catchUp(request: WatchRequest, signal: AbortSignal): AsyncGenerator<WatchResponse> {
+    await this.pacer?.admit(signal);
     const json = toJson(WatchRequestDescription, request);
     for await (const result of this.stream('watch/catchup', json, { signal })) {
       yield fromJson(WatchResponseDescription, result) as WatchResponse;

@@ -25,6 +25,7 @@ export function follow(
 ): () => void {
   let { startRevision } = options;
   let timer: ReturnType<typeof setTimeout> | undefined;
+  const stopped = new AbortController();
   let end = (): void => undefined;
   let spent = { bytes: 0, atMs: 0 };
   const begin = (): void => {
@@ -54,13 +55,18 @@ export function follow(
         },
         onFailure: (error) => {
           events.onState?.(error.message);
-          timer = setTimeout(begin, PAUSE_MS);
+          timer = setTimeout(retry, PAUSE_MS);
         },
       },
     );
   };
+  const retry = async (): Promise<void> => {
+    await gateway.pacer.admit(gateway.pacer.pace(stopped.signal));
+    if (!stopped.signal.aborted) begin();
+  };
   begin();
   return () => {
+    stopped.abort();
     clearTimeout(timer);
     end();
   };

@@ -7,6 +7,7 @@ import { hasReason } from '../../client/calls/etcd-error.js';
 import { errorOfResponse } from '../../client/web/gateway.js';
 import { Client, EtcdError } from '../../client/web/web.js';
 import { ConsoleClient } from './console-client.js';
+import { Pacer } from './pacer.js';
 
 /** Above the page: `/v3/` lies beside `/console/`, also behind a proxy that adds a path. */
 const SERVER = new URL('../', document.baseURI).href;
@@ -76,12 +77,14 @@ export class Gateway {
   login: Login | undefined = JSON.parse(storage()?.getItem(LOGIN_ITEM) ?? 'null') ?? undefined;
   /** Whether the last login was with a token. It outlasts that login. */
   prefersToken = this.login?.isPasted === true;
+  readonly pacer = new Pacer();
   private endpoint = CONSOLE;
   client = this.connect(this.endpoint);
   /** False once the server has responded to a request but not to a WebSocket. */
   hasSockets = true;
 
-  call<Result>(route: string, request: object, signal?: AbortSignal): Promise<Result> {
+  async call<Result>(route: string, request: object, signal?: AbortSignal): Promise<Result> {
+    await this.pacer.admit(signal);
     return this.client.call<Result>(route, request, { signal });
   }
 
@@ -92,6 +95,7 @@ export class Gateway {
     request: object,
     signal: AbortSignal,
   ): Promise<Result> {
+    await this.pacer.admit(signal);
     return this.connect(url ?? this.endpoint).call<Result>(route, request, {
       signal,
       timeoutMs: Infinity,
@@ -105,6 +109,7 @@ export class Gateway {
     method = 'GET',
     body?: object,
   ): Promise<Result> {
+    await this.pacer.admit(signal);
     const headers = {
       'x-etcd-console': '1',
       ...(this.login && { authorization: this.login.token }),
@@ -167,7 +172,9 @@ export class Gateway {
 
   private connect(endpoints: string): ConsoleClient {
     const account = this.login && { token: this.login.token };
-    return new ConsoleClient({ endpoints, account, timeoutMs: TIMEOUT_MS });
+    const client = new ConsoleClient({ endpoints, account, timeoutMs: TIMEOUT_MS });
+    client.pacer = this.pacer;
+    return client;
   }
 }
 

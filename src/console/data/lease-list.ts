@@ -7,7 +7,7 @@
 import { keyOfText, keyText } from '../format/bytes.js';
 import { hexOf } from './cluster.js';
 import type { KeyRange } from './key-set.js';
-import { type Lease, readLease } from './leases.js';
+import { type Lease, readLease, stalestFirst } from './leases.js';
 import { rangeOfPrefix, type Store } from './store.js';
 
 export interface LeaseQuery {
@@ -18,6 +18,8 @@ export interface LeaseQuery {
   readonly searchedMax: number;
   /** If an ID or the start of a key matches, returns that without searching further. */
   readonly isQuick: boolean;
+  /** Reads the new leases and a few others, and reuses what is known of the rest. */
+  readonly isPoll?: boolean;
 }
 
 export interface LeaseMatches {
@@ -29,12 +31,12 @@ export interface LeaseMatches {
   readonly leases: readonly Lease[];
 }
 
-interface KnownKeys {
-  readonly keys: readonly string[];
-  readonly readMs: number;
+interface KnownLease extends Lease {
+  readonly keysReadMs: number;
 }
 
 const REQUESTS_AT_ONCE = 25;
+const LEASES_PER_POLL = 10;
 const KEYS_FRESH_MS = 60_000;
 /** A listed lease with more keys than this does not read them again with every poll. */
 const POLLED_KEYS_MAX = 100;
@@ -49,15 +51,16 @@ const READ_BYTES_MAX = 1_048_576;
 
 export class LeaseList {
   private readonly store: Store;
-  private readonly known = new Map<string, KnownKeys>();
+  private readonly known = new Map<string, KnownLease>();
 
   constructor(store: Store) {
     this.store = store;
   }
 
   async find(query: LeaseQuery, signal: AbortSignal): Promise<LeaseMatches> {
-    const { filter, limit, searchedMax, isQuick } = query;
+    const { filter, limit, searchedMax, isQuick, isPoll = false } = query;
     const ids = await this.readIds(signal);
+    this.forget(new Set(ids), isPoll);
     const text = filter.toLowerCase();
     const isMatch = (key: string): boolean => keyText(key).toLowerCase().includes(text);
     const found = new Set(ids.filter((id) => hexOf(id).padStart(16, '0').includes(text)));
@@ -76,8 +79,10 @@ export class LeaseList {
       searched += part.length;
     }
     const matching = ids.filter((id) => found.has(id));
-    const leases = (await Promise.all(matching.slice(0, limit).map((id) => this.read(id, signal))))
-      .filter((lease) => lease !== undefined)
+    const shown = matching.slice(0, limit);
+    await Promise.all((isPoll ? this.dueOf(shown) : shown).map((id) => this.read(id, signal)));
+    const leases = shown
+      .flatMap((id) => this.known.get(id) ?? [])
       .map((lease) => ({
         ...lease,
         keys: filter ? matchesFirst(lease.keys, isMatch) : lease.keys,
@@ -93,9 +98,17 @@ export class LeaseList {
   private async readIds(signal: AbortSignal): Promise<string[]> {
     type Message = { readonly leases?: readonly { readonly ID: string }[] };
     const { leases = [] } = await this.store.gateway.call<Message>('lease/leases', {}, signal);
-    for (const [id, { readMs }] of this.known)
-      if (performance.now() - readMs > KEYS_FRESH_MS) this.known.delete(id);
     return leases.map(({ ID }) => ID).sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+  }
+
+  private forget(live: ReadonlySet<string>, isPoll: boolean): void {
+    for (const [id, lease] of this.known)
+      if (!live.has(id) || (!isPoll && !hasFreshKeys(lease))) this.known.delete(id);
+  }
+
+  private dueOf(ids: readonly string[]): string[] {
+    const stalest = stalestFirst(ids, (id) => this.known.get(id));
+    return stalest.filter((id, i) => i < LEASES_PER_POLL || !this.known.has(id));
   }
 
   /** The ranges of adjacent keys that match, or undefined if there are too many keys to list. */
@@ -147,14 +160,18 @@ export class LeaseList {
   }
 
   private async read(id: string, signal: AbortSignal): Promise<Lease | undefined> {
-    const keys = this.known.get(id)?.keys ?? [];
-    const isKept = keys.length > POLLED_KEYS_MAX;
+    const last = this.known.get(id);
+    const isKept = last !== undefined && last.keys.length > POLLED_KEYS_MAX && hasFreshKeys(last);
     const lease = await readLease(this.store.gateway, id, signal, !isKept);
-    if (lease === undefined) return undefined;
-    if (isKept) return { ...lease, keys };
-    this.known.set(id, { keys: lease.keys, readMs: performance.now() });
-    return lease;
+    if (lease === undefined) this.known.delete(id);
+    else if (isKept) this.known.set(id, { ...last, ...lease, keys: last.keys });
+    else this.known.set(id, { ...lease, keysReadMs: lease.readMs });
+    return this.known.get(id);
   }
+}
+
+function hasFreshKeys({ keysReadMs }: KnownLease): boolean {
+  return performance.now() - keysReadMs <= KEYS_FRESH_MS;
 }
 
 function matchesFirst(keys: readonly string[], isMatch: (key: string) => boolean): string[] {

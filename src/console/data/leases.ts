@@ -7,10 +7,15 @@ import type { Gateway } from './gateway.js';
 export interface Lease {
   readonly id: string;
   /** On the clock of `performance.now`. */
-  readonly expiresMs: number;
+  readonly readMs: number;
+  /** What remained when it was read. */
+  readonly ttlSeconds: number;
   readonly grantedSeconds: number;
   readonly keys: readonly string[];
 }
+
+/** The countdown stops after this share of the granted TTL, because the lease may have been renewed. */
+const COUNTDOWN_SHARE = 0.2;
 
 /** Undefined if the lease has expired or was revoked. */
 export async function readLease(
@@ -25,16 +30,26 @@ export async function readLease(
     signal,
   );
   if (lease.ttl < 0) return undefined;
-  const expiresMs = performance.now() + lease.ttl * 1000;
-  return { id, expiresMs, grantedSeconds: lease.grantedTtl, keys: lease.keys.sort() };
+  const { ttl: ttlSeconds, grantedTtl: grantedSeconds } = lease;
+  return { id, readMs: performance.now(), ttlSeconds, grantedSeconds, keys: lease.keys.sort() };
+}
+
+/** The leases that were never read come first. */
+export function stalestFirst(
+  ids: readonly string[],
+  lastOf: (id: string) => Lease | undefined,
+): string[] {
+  const readMs = (id: string): number => lastOf(id)?.readMs ?? -1;
+  return [...ids].sort((a, b) => readMs(a) - readMs(b));
 }
 
 export async function grantLease(gateway: Gateway, ttl: number): Promise<string> {
   return String((await gateway.client.once(leaseMethods.leaseGrant, { ttl })).id);
 }
 
-export function secondsLeft({ expiresMs }: Lease): number {
-  return Math.max(0, Math.round((expiresMs - performance.now()) / 1000));
+export function secondsLeft({ readMs, ttlSeconds, grantedSeconds }: Lease): number {
+  const passed = Math.min((performance.now() - readMs) / 1000, COUNTDOWN_SHARE * grantedSeconds);
+  return Math.max(0, Math.round(ttlSeconds - passed));
 }
 
 /** `42 s left of 60 s` */

@@ -1,12 +1,10 @@
 // Where a lease's keys are in the wait queues of locks and elections. Such a key is NAME/LEASE, with
 // the lease ID in hexadecimal, and the oldest key below NAME/ holds the lock.
 
-import { SortOrder, SortTarget } from '../../wire/gen/etcdserverpb.js';
-import { kvMethods } from '../../wire/gen/methods.js';
-import { endOfPrefix } from '../format/bytes.js';
+import { parseTenantKey } from '../format/tenant-key.js';
 import { hexOf } from './cluster.js';
-import { type Gateway, isDenied } from './gateway.js';
 import type { Lease } from './leases.js';
+import { rangeOfPrefix, type Store } from './store.js';
 
 export interface LockPlace {
   /** 0 for the holder. Undefined beyond the first QUEUE_KEYS_MAX. */
@@ -19,40 +17,36 @@ const LOCKS_PER_LEASE_MAX = 5;
 
 /** By key. A queue that the user may not read is left out. */
 export async function readLockPlaces(
-  gateway: Gateway,
+  store: Store,
   leases: readonly Lease[],
   signal: AbortSignal,
 ): Promise<Map<string, LockPlace>> {
-  const keys = leases.flatMap(({ id, keys }) => {
-    const suffix = `/${hexOf(id)}`;
-    return keys.filter((key) => key.endsWith(suffix)).slice(0, LOCKS_PER_LEASE_MAX);
-  });
-  const places = new Map<string, LockPlace>();
-  const read = async (prefix: string): Promise<void> => {
-    const range = {
-      key: prefix,
-      rangeEnd: endOfPrefix(prefix),
-      keysOnly: true,
-      limit: QUEUE_KEYS_MAX,
-    };
-    const order = { sortTarget: SortTarget.create, sortOrder: SortOrder.ascend };
-    const { kvs, count, more } = await gateway.client.once(
-      kvMethods.range,
-      { ...range, ...order },
-      signal,
-    );
-    for (const key of keys.filter((one) => queueOf(one) === prefix)) {
-      const at = kvs.findIndex((one) => one.key === key);
-      if (at >= 0 || more)
-        places.set(key, { position: at < 0 ? undefined : at, waiters: count - 1 });
-    }
-  };
-  await Promise.all(
-    Array.from(new Set(keys.map(queueOf)), (prefix) =>
-      read(prefix).catch((error) => isDenied(error) || Promise.reject(error)),
-    ),
+  const keys = leases
+    .flatMap(({ id, keys }) =>
+      keys.filter((key) => isNamedAfter(key, id)).slice(0, LOCKS_PER_LEASE_MAX),
+    )
+    .filter((key) => store.readable.covers(rangeOfPrefix(queueOf(key))));
+  const prefixes = [...new Set(keys.map(queueOf))];
+  const options = { keysOnly: true, limit: QUEUE_KEYS_MAX, isOldestFirst: true };
+  const queues = await store.ranges(
+    prefixes.map((prefix) => ({ ...rangeOfPrefix(prefix), ...options })),
+    { at: undefined, signal },
   );
+  const places = new Map<string, LockPlace>();
+  for (const key of keys) {
+    const { keyValues, count } = queues[prefixes.indexOf(queueOf(key))];
+    const at = keyValues.findIndex((one) => one.key === key);
+    if (at >= 0 || count > keyValues.length)
+      places.set(key, { position: at < 0 ? undefined : at, waiters: count - 1 });
+  }
   return places;
+}
+
+/** A tenant knows its lease by another ID than root does (api/tenants/leases.ts). */
+function isNamedAfter(stored: string, leaseId: string): boolean {
+  const { key = stored, tenantId = 0n } = parseTenantKey(stored) ?? {};
+  const id = BigInt(leaseId);
+  return key.endsWith(`/${hexOf(String(id === tenantId ? id : id ^ tenantId))}`);
 }
 
 function queueOf(key: string): string {

@@ -1,7 +1,7 @@
 // Polls the session and the cluster report for all pages.
 //
-// A hidden tab keeps polling its session, slowly. That renews a simple token, which matters because
-// a new login is impossible once the quorum is lost.
+// A hidden tab only renews its simple token, if it has one, because a new login is impossible once
+// the quorum is lost. That request does not count towards a tenant's rate limit.
 
 import { type Cluster, isRestored, readCluster } from './cluster.js';
 import { Contents } from './contents.js';
@@ -11,8 +11,10 @@ import { readSession, type Session } from './session.js';
 import type { Store } from './store.js';
 
 const POLL_MS = 2000;
-const HIDDEN_POLL_MS = 30_000;
+const TOKEN_RENEWAL_MS = 30_000;
 const TIMEOUT_MS = 10_000;
+/** Other tokens expire whether or not they are used. */
+const SIMPLE_TOKEN = /^\w+\.\d+$/;
 
 export class Monitor {
   /** Kept while the user logs in again, so that an open editor survives. */
@@ -67,6 +69,10 @@ export class Monitor {
     this.round?.abort();
     this.round = round;
     clearTimeout(this.timer);
+    if (document.hidden) {
+      this.timer = setInterval(() => this.renewToken(round.signal), TOKEN_RENEWAL_MS);
+      return;
+    }
     this.timer = setTimeout(() => round.abort(), TIMEOUT_MS);
     try {
       await this.read(round.signal);
@@ -76,8 +82,15 @@ export class Monitor {
       this.error = needsLogin(error) ? '' : message;
     }
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.poll(), document.hidden ? HIDDEN_POLL_MS : POLL_MS);
+    this.timer = setTimeout(() => this.poll(), POLL_MS);
     this.onChange();
+  }
+
+  /** A failure shows in the first poll of the visible tab. */
+  private renewToken(signal: AbortSignal): void {
+    const { gateway } = this.store;
+    if (SIMPLE_TOKEN.test(gateway.login?.token ?? ''))
+      readSession(gateway, signal).catch(() => undefined);
   }
 
   private async read(signal: AbortSignal): Promise<void> {

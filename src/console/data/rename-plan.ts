@@ -30,7 +30,7 @@ export interface RenamePlan extends RenameRequest {
   readonly keys: readonly PlannedKey[];
 }
 
-/** A rename takes two operations per key, and --max-txn-ops is 128 by default. */
+/** Well below the default of --max-txn-ops, which also counts the operations of one nested transaction. */
 export const RENAME_BATCH = { keys: 64, bytes: 524_288 };
 
 export async function planRename(

@@ -2,18 +2,24 @@
 //
 // One transaction puts a key's target and deletes the key, so an interruption leaves each key under
 // exactly one name. It requires that the source still has the value and lease that it puts, and that
-// the target is as the plan found it.
+// the target is as the plan found it. These transactions are nested in one per batch, so a conflict
+// delays only its own key.
+//
+// A copy gets no lease. Renewing a lease needs write permission for all of its keys, so one more key
+// could take the lease from its owner.
 
 import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
-import { hasReason } from '../../client/calls/etcd-error.js';
+import { EtcdError, hasReason } from '../../client/calls/etcd-error.js';
 import {
-  type Compare,
   CompareTarget,
   newCompare,
   newDeleteRangeRequest,
   newPutRequest,
+  newRangeRequest,
   newRequestOp,
+  newTxnRequest,
   type RequestOp,
+  type TxnResponse,
 } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods } from '../../wire/gen/methods.js';
 import { countOf } from '../format/quantities.js';
@@ -24,7 +30,7 @@ import {
   readSource,
   sourceRanges,
 } from './rename-plan.js';
-import type { KeyValue, Store } from './store.js';
+import { type KeyValue, keyValueOf, type Store } from './store.js';
 import type { Task } from './transfer.js';
 
 export type SkipReason =
@@ -33,6 +39,7 @@ export type SkipReason =
   | 'source deleted'
   | 'source keeps changing'
   | 'too large'
+  | 'has a lease'
   | 'lease not permitted';
 
 export interface RenameResult {
@@ -42,8 +49,16 @@ export interface RenameResult {
   readonly created: number;
 }
 
+export interface RenameChoices {
+  /** It covers only the versions of the targets that the plan found. */
+  readonly overwrites: boolean;
+  /** A copy of a lock or of a service's instance would never expire, so it takes a choice. */
+  readonly copiesLeased?: boolean;
+}
+
 interface Item extends PlannedKey {
   readonly current: KeyValue;
+  readonly conflicts: number;
 }
 
 type Outcome = SkipReason | 'written';
@@ -55,7 +70,10 @@ export class Rename {
   private readonly plan: RenamePlan;
   private readonly task: Task;
   private readonly outcomes = new Map<string, Outcome>();
-  private written = 0;
+  private copiesLeased = false;
+  /** The server has rejected a larger batch for its number of keys. */
+  private batchKeysMax = RENAME_BATCH.keys;
+  written = 0;
 
   constructor(store: Store, plan: RenamePlan, task: Task) {
     this.store = store;
@@ -63,8 +81,9 @@ export class Rename {
     this.task = task;
   }
 
-  /** Call it once. `overwrites` covers only the versions of the targets that the plan found. */
-  async apply({ overwrites }: { readonly overwrites: boolean }): Promise<RenameResult> {
+  /** Call it once. */
+  async apply({ overwrites, copiesLeased = false }: RenameChoices): Promise<RenameResult> {
+    this.copiesLeased = copiesLeased;
     const { store, plan, task, outcomes } = this;
     const wanted = new Map<string, PlannedKey>();
     for (const planned of plan.keys) {
@@ -74,10 +93,9 @@ export class Rename {
     for await (const page of readSource(store, plan, task.signal)) {
       const items = page.flatMap((current) => {
         const planned = wanted.get(current.key);
-        return planned ? { ...planned, current } : [];
+        return planned ? { ...planned, current, conflicts: 0 } : [];
       });
-      for (const batch of batches(items, RENAME_BATCH, ({ current }) => current.value.length))
-        await writeInHalves(batch, (part) => this.tryWrite(part));
+      await this.write(items);
     }
     const skipped = plan.keys.flatMap((planned) => {
       const reason = outcomes.get(planned.key) ?? 'source deleted';
@@ -86,47 +104,71 @@ export class Rename {
     return { written: this.written, skipped, created: await this.countCreated() };
   }
 
-  private async tryWrite(items: readonly Item[]): Promise<boolean> {
-    if (items.length === 1) {
-      this.outcomes.set(items[0].key, await this.writeOne(items[0]));
-      return true;
+  private async write(items: readonly Item[]): Promise<void> {
+    const allowed: Item[] = [];
+    for (const item of items) {
+      if (item.conflicts === ATTEMPTS_MAX) this.outcomes.set(item.key, 'source keeps changing');
+      else if (this.isSkippedForLease(item)) this.outcomes.set(item.key, 'has a lease');
+      else allowed.push(item);
     }
-    if ((await this.commit(items)) !== 'written') return false;
-    for (const { key } of items) this.outcomes.set(key, 'written');
+    for (const batch of batches(allowed, RENAME_BATCH, ({ current }) => current.value.length))
+      await writeInHalves(batch, (part) => this.tryWrite(part));
+  }
+
+  /** A rename moves only the leases that its preview has warned of. */
+  private isSkippedForLease({ current, isLeased }: Item): boolean {
+    return current.lease !== undefined && !(this.plan.isCopy ? this.copiesLeased : isLeased);
+  }
+
+  /** Returns false if the batch must be split. */
+  private async tryWrite(items: readonly Item[]): Promise<boolean> {
+    if (items.length > this.batchKeysMax) return false;
+    const { client } = this.store.gateway;
+    const success = items.map((item) => transactionOf(item, this.plan));
+    let response: TxnResponse;
+    try {
+      response = await client.once(kvMethods.txn, { success }, this.task.signal);
+    } catch (error) {
+      return this.handleRejection(items, error);
+    }
+    const changed = items.flatMap((item, i) =>
+      this.record(item, response.responses[i].responseTxn),
+    );
+    this.task.report(`Wrote ${countOf(this.written, 'key')}`);
+    await this.write(changed);
     return true;
   }
 
-  /** Follows concurrent writes to the source, so that the target gets the newest value. */
-  private async writeOne(item: Item): Promise<Outcome> {
-    let { current } = item;
-    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const outcome = await this.commit([{ ...item, current }]);
-      if (outcome !== 'conflict') return outcome;
-      const newest = await this.store.get(item.key, undefined, this.task.signal);
-      if (newest === undefined) return 'source deleted';
-      if (newest.modRevision === current.modRevision) return 'destination changed';
-      current = newest;
-    }
-    return 'source keeps changing';
+  /** Returns the item with its newest value if a client has written the source meanwhile. */
+  private record(item: Item, response: TxnResponse | undefined): Item[] {
+    const newest = response?.responses[0]?.responseRange?.kvs[0];
+    if (response?.succeeded) {
+      this.written++;
+      this.outcomes.set(item.key, 'written');
+    } else if (newest === undefined) this.outcomes.set(item.key, 'source deleted');
+    else if (newest.modRevision === item.current.modRevision)
+      this.outcomes.set(item.key, 'destination changed');
+    else return [{ ...item, current: keyValueOf(newest), conflicts: item.conflicts + 1 }];
+    return [];
   }
 
-  private async commit(items: readonly Item[]): Promise<Outcome | 'conflict'> {
-    const { client } = this.store.gateway;
-    const compare = items.flatMap(conditionsOf);
-    const success = items.flatMap((item) => operationsOf(item, this.plan));
-    try {
-      const response = await client.once(kvMethods.txn, { compare, success }, this.task.signal);
-      if (!response.succeeded) return 'conflict';
-    } catch (error) {
-      if (exceedsLimit(error)) return 'too large';
-      // A put with a lease needs write permission for all keys of that lease.
-      if (hasReason(error, 'permissionDenied') && items.some(({ current }) => current.lease))
-        return 'lease not permitted';
-      throw error;
+  /** Returns false if the batch must be split, and throws if no batch would help. */
+  private handleRejection(items: readonly Item[], error: unknown): boolean {
+    const { isCopy } = this.plan;
+    // A quota gives no credit for deletes, so a rename fits in smaller batches. A copy would only
+    // use up what the tenant's applications have left.
+    const isTooMany = hasReason(error, 'tooManyOps') || (exceedsQuota(error) && !isCopy);
+    if (isTooMany && items.length > 1) {
+      this.batchKeysMax = Math.ceil(items.length / 2);
+      return false;
     }
-    this.written += items.length;
-    this.task.report(`Wrote ${countOf(this.written, 'key')}`);
-    return 'written';
+    // A put with a lease needs write permission for all keys of that lease.
+    const isLeaseDenied =
+      !isCopy && hasReason(error, 'permissionDenied') && items.some(({ current }) => current.lease);
+    if (!isLeaseDenied && !exceedsLimit(error)) throw error;
+    if (items.length > 1) return false;
+    this.outcomes.set(items[0].key, isLeaseDenied ? 'lease not permitted' : 'too large');
+    return true;
   }
 
   private async countCreated(): Promise<number> {
@@ -142,18 +184,25 @@ export class Rename {
   }
 }
 
-function conditionsOf({ key, current, target, targetRevision }: Item): Compare[] {
-  return [
-    newCompare({ key, target: CompareTarget.mod, modRevision: current.modRevision }),
-    newCompare({ key: target, target: CompareTarget.mod, modRevision: targetRevision }),
-  ];
+/** Whether a tenant's `max-keys` or `max-bytes` has rejected a write. */
+export function exceedsQuota(error: unknown): boolean {
+  return error instanceof EtcdError && /tenant \S+ exceeded its quota/.test(error.message);
 }
 
-function operationsOf({ key, current, target }: Item, { isCopy }: RenamePlan): RequestOp[] {
-  const { value, lease = 0 } = current;
+function transactionOf(item: Item, { isCopy }: RenamePlan): RequestOp {
+  const { key, current, target, targetRevision } = item;
+  const lease = isCopy ? 0n : BigInt(current.lease ?? 0);
   const put = newRequestOp({
-    requestPut: newPutRequest({ key: target, value, lease: BigInt(lease) }),
+    requestPut: newPutRequest({ key: target, value: current.value, lease }),
   });
-  if (isCopy) return [put];
-  return [newRequestOp({ requestDeleteRange: newDeleteRangeRequest({ key }) }), put];
+  const remove = newRequestOp({ requestDeleteRange: newDeleteRangeRequest({ key }) });
+  const requestTxn = newTxnRequest({
+    compare: [
+      newCompare({ key, target: CompareTarget.mod, modRevision: current.modRevision }),
+      newCompare({ key: target, target: CompareTarget.mod, modRevision: targetRevision }),
+    ],
+    success: isCopy ? [put] : [remove, put],
+    failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
+  });
+  return newRequestOp({ requestTxn });
 }

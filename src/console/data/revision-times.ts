@@ -52,7 +52,7 @@ export class RevisionTimes {
 
   private ask(): void {
     const now = performance.now();
-    if (!this.isThere || now - this.askedMs < PAUSE_MS) return;
+    if (!this.isThere || document.hidden || now - this.askedMs < PAUSE_MS) return;
     this.askedMs = now;
     // After a failure, the next use tries again.
     void this.read().catch(() => undefined);

@@ -3,10 +3,11 @@
 // A service can have any name, and only a value identifies it. The search lists a few keys of a
 // range, reads a sample of their values, and splits the rest of the range where the folders of the
 // last key end. Shallow ranges and those next to a service come first, so a large folder does not
-// hide what follows it. The instances of a known service are skipped.
+// hide what follows it. The keys of a known service are skipped: `ServiceInstances` reads them,
+// and finds the services nested in it.
 
 import { endOfPrefix } from '../format/bytes.js';
-import { servicePrefixOf } from '../format/endpoint.js';
+import { parseEndpoint } from '../format/endpoint.js';
 import { type KeySource, type KeyValue, rangeOfPrefix } from './store.js';
 
 interface Span {
@@ -23,6 +24,8 @@ const KEYS_PER_RANGE = 8;
 const RANK_PER_LEVEL = 8;
 const LEVELS_MAX = 8;
 const SAMPLES_KEPT_MAX = 10_000;
+/** The usual ID of an instance is its address. */
+const ENDS_WITH_PORT = /:\d{1,5}$/;
 
 type Pass = typeof PASS_BUDGET & { readonly signal: AbortSignal };
 
@@ -35,13 +38,15 @@ export class ServiceSearch {
   private readonly sampled = new Map<string, number>();
   private unread: readonly Span[] = [];
   private isContinued = false;
+  /** The state of the store when a pass last covered everything. */
+  private searchedState = '';
 
   constructor(source: KeySource, prefix: string) {
     this.source = source;
     this.prefix = prefix;
   }
 
-  /** Each is `NAME/`. As for a client, a service includes everything under that prefix. */
+  /** Each is `NAME/`. A service inside another is left out. */
   get services(): string[] {
     return [...this.found].filter((prefix) => this.serviceOf(prefix) === prefix).sort();
   }
@@ -52,7 +57,14 @@ export class ServiceSearch {
 
   /** Makes a pass from the start, which finds new services. */
   async refresh(signal: AbortSignal): Promise<void> {
-    const unread = await this.search([{ ...rangeOfPrefix(this.prefix), rank: 0 }], signal);
+    const range = rangeOfPrefix(this.prefix);
+    const probe = { ...range, limit: 1, keysOnly: true };
+    const [{ revision, count }] = await this.source.ranges([probe], { at: undefined, signal });
+    // The count also changes with the user's permissions.
+    const state = `${revision} ${count}`;
+    if (state === this.searchedState) return;
+    const unread = await this.search([{ ...range, rank: 0 }], signal);
+    if (unread.length === 0) this.searchedState = state;
     if (!this.isContinued) this.unread = unread;
   }
 
@@ -71,7 +83,9 @@ export class ServiceSearch {
       const ranges = next.map((span) => ({ ...span, limit: KEYS_PER_RANGE, keysOnly: true }));
       const pages = await this.source.ranges(ranges, { at: undefined, signal });
       pass.requests--;
-      const samples = pages.flatMap(({ keyValues }) => keyValues.filter(isAtFolderEdge));
+      const samples = pages.flatMap(({ keyValues }) =>
+        keyValues.filter((one, i) => isAtFolderEdge(one, i, keyValues) || this.isLikely(one.key)),
+      );
       if (!(await this.sample(samples, pass))) return [...next, ...spans];
       for (const [i, { keyValues, count }] of pages.entries()) {
         pass.keys -= keyValues.length;
@@ -80,6 +94,12 @@ export class ServiceSearch {
       }
     }
     return spans;
+  }
+
+  /** Whether a key is named like an instance, or is directly in the folder that the user entered. */
+  private isLikely(key: string): boolean {
+    const folder = foldersOf(key).at(-1);
+    return ENDS_WITH_PORT.test(key) || folder === this.prefix.replace(/([^/])$/, '$1/');
   }
 
   /** Reads the values that are new, and returns false if the budget ended that early. */
@@ -91,11 +111,11 @@ export class ServiceSearch {
       const ranges = pending.splice(0, RANGES_PER_REQUEST).map(({ key }) => ({ from: key }));
       const pages = await this.source.ranges(ranges, { at: undefined, signal: pass.signal });
       pass.requests--;
-      for (const { key, value, modRevision } of pages.flatMap(({ keyValues }) => keyValues)) {
-        pass.bytes -= value.length;
-        this.sampled.set(key, modRevision);
-        const service = servicePrefixOf(key, value);
-        if (service !== undefined) this.found.add(service);
+      for (const keyValue of pages.flatMap(({ keyValues }) => keyValues)) {
+        pass.bytes -= keyValue.value.length;
+        this.sampled.set(keyValue.key, keyValue.modRevision);
+        const endpoint = parseEndpoint(keyValue);
+        if (endpoint?.isRegistration) this.found.add(endpoint.prefix);
       }
     }
     return pending.length === 0;
@@ -126,7 +146,7 @@ export class ServiceSearch {
 }
 
 /** `a/b/c` is in `a/` and `a/b/`. */
-function foldersOf(key: string): string[] {
+export function foldersOf(key: string): string[] {
   return Array.from(key.matchAll(/\//g), ({ index }) => key.slice(0, index + 1));
 }
 

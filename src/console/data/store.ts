@@ -9,6 +9,8 @@ import {
   newRequestOp,
   type RangeRequest,
   type RangeResponse,
+  SortOrder,
+  SortTarget,
 } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods } from '../../wire/gen/methods.js';
 import type { KeyValue as KeyValueMessage } from '../../wire/gen/mvccpb.js';
@@ -33,6 +35,10 @@ export interface RangeOptions {
   readonly end?: string;
   readonly limit?: number;
   readonly keysOnly?: boolean;
+  /** Older keys are counted, but not returned. */
+  readonly minModRevision?: number;
+  /** Sorts by create revision. The whole range must be readable. */
+  readonly isOldestFirst?: boolean;
 }
 
 export interface ReadOptions extends RangeOptions {
@@ -82,11 +88,21 @@ export function rangeOfPrefix(prefix: string): { readonly from: string; readonly
 }
 
 function rangeRequest(
-  { from, end, limit, keysOnly }: RangeOptions,
+  { from, end, limit, keysOnly, minModRevision, isOldestFirst }: RangeOptions,
   revision: number | undefined,
   serializable: boolean,
 ): RangeRequest {
-  return newRangeRequest({ key: from, rangeEnd: end, limit, keysOnly, revision, serializable });
+  const order = isOldestFirst && { sortTarget: SortTarget.create, sortOrder: SortOrder.ascend };
+  return newRangeRequest({
+    key: from,
+    rangeEnd: end,
+    limit,
+    keysOnly,
+    minModRevision,
+    revision,
+    serializable,
+    ...order,
+  });
 }
 
 function answerOf({ kvs = [], count = 0, header }: Partial<RangeResponse>): RangeAnswer {

@@ -1,6 +1,6 @@
 // The space under a prefix, two levels deep, starting at the first level that branches.
 
-import { keyText } from '../format/bytes.js';
+import { keyLabelText } from '../format/tenant-key.js';
 import { type Gateway, isUnsupported } from './gateway.js';
 
 type Fields = Readonly<Partial<Record<string, string>>>;
@@ -136,7 +136,7 @@ function partsOf(
   const below = candidates.filter((part) => isDirectlyBelow(part, parent.path)).sort(largerFirst);
   const parts = below.slice(0, countMax).map((part) => ({
     ...part,
-    label: keyText(part.path.slice(parent.path.lastIndexOf('/') + 1)) || '(this key)',
+    label: keyLabelText(part.path, parent.path.lastIndexOf('/') + 1) || '(this key)',
   }));
   const remaining = (field: 'keys' | 'live' | 'history'): number =>
     Math.max(

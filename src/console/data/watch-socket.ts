@@ -158,6 +158,7 @@ async function byPolling({ gateway, options, signal, take }: Run): Promise<void>
         take(response);
       }
     }
+    gateway.pacer.pace(signal);
     await new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
   }
 }

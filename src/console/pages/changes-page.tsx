@@ -13,6 +13,7 @@ import { startLog, useChangeLog } from '../ui/change-log.js';
 import { useApp } from '../ui/context.js';
 import { Button, Empty, ErrorText, LiveBadge } from '../ui/controls.js';
 import { useLoad, useVersion } from '../ui/hooks.js';
+import { KeyName } from '../ui/key-name.js';
 
 const KINDS = { created: 'Created', changed: 'Updated', deleted: 'Deleted' };
 
@@ -191,7 +192,7 @@ function Event({ row, count }: { row: ChangeRow; count: number }): VNode {
         <span>{countText(revision)}</span>
         <span class="kind">{KINDS[kind]}</span>
         <span class="key mono">
-          {keyText(key)} {count > 1 && <small>× {count}</small>}
+          <KeyName name={key} /> {count > 1 && <small>× {count}</small>}
         </span>
         <span class="gist">{gist}</span>
         <span>{writer?.name}</span>

@@ -12,6 +12,7 @@ import { countOf, countText } from '../format/quantities.js';
 import { type Dialog, useApp } from '../ui/context.js';
 import { Action, Badge, Bar, Button, Empty, Page, Pending, Table } from '../ui/controls.js';
 import { useInterval, useLoad, useVersion } from '../ui/hooks.js';
+import { KeyName } from '../ui/key-name.js';
 import { placeHash } from '../ui/place.js';
 
 type Places = ReadonlyMap<string, LockPlace>;
@@ -44,15 +45,15 @@ function Leases(): VNode {
   const [typed, setTyped] = useState(keyText(place.key ?? ''));
   const shownFilter = useRef<string | undefined>(undefined);
   const loaded = useLoad(
-    async (signal) => {
+    async (signal, isPoll) => {
       const filter = typed.trim();
       if (filter !== '') await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
       const isQuick = filter !== shownFilter.current;
-      return list.find({ filter, limit, searchedMax, isQuick }, signal).then(
+      return list.find({ filter, limit, searchedMax, isQuick, isPoll }, signal).then(
         async (matches) => ({
           ...matches,
           filter,
-          places: await readLockPlaces(store.gateway, matches.leases, signal),
+          places: await readLockPlaces(store, matches.leases, signal),
         }),
         (error) => (isDenied(error) ? null : Promise.reject(error)),
       );
@@ -122,7 +123,7 @@ function Leases(): VNode {
         <p class="quiet">
           {countOf(unsearched, 'lease')} checked only by ID and by the start of a key.{' '}
           <Button
-            disabled={loaded.isBusy}
+            disabled={loaded.isBusy && !loaded.isPolling}
             onClick={() => setSearchedMax(searchedMax + SEARCHED_LEASES)}
           >
             Search more
@@ -186,7 +187,7 @@ function KeyLinks({ keys, places }: { keys: readonly string[]; places: Places })
       {shown.map((key) => (
         <li key={key}>
           <a class="mono" href={placeHash({ page: 'keys', prefix: '', key })}>
-            {keyText(key)}
+            <KeyName name={key} />
           </a>
           <LockBadge place={places.get(key)} />
         </li>

@@ -2,11 +2,11 @@
 
 import type { VNode } from 'preact';
 import { readUsage, totalBytes, type Usage } from '../data/usage.js';
-import { keyText } from '../format/bytes.js';
 import { countText, sizeText } from '../format/quantities.js';
 import { useApp } from '../ui/context.js';
 import { Button, Card, Empty, Page, Pending, Table, Tile } from '../ui/controls.js';
 import { useLoad } from '../ui/hooks.js';
+import { KeyName } from '../ui/key-name.js';
 import { placeHash } from '../ui/place.js';
 import { partLink, Treemap } from '../ui/treemap.js';
 
@@ -26,7 +26,7 @@ function PrefixUsage({ requested, isExact }: { requested: string; isExact: boole
       <a href={link({ prefix: '', isExact: true })}>All keys</a>
       {Array.from(prefix.matchAll(/^\/[^/]+\/|[^/]*\/|[^/]+/g), ({ 0: name, index }) => (
         <a key={index} href={link({ prefix: prefix.slice(0, index) + name, isExact: true })}>
-          {keyText(name)}
+          <KeyName name={prefix.slice(0, index) + name} offset={index} />
         </a>
       ))}
     </span>
@@ -93,7 +93,7 @@ function UsageView({ usage }: { usage: Usage }): VNode {
         <Treemap top={total} />
         {outsideBytes > 0 && (
           <p class="quiet">
-            Another {sizeText(outsideBytes)} is outside {keyText(prefix)}.{' '}
+            Another {sizeText(outsideBytes)} is outside <KeyName name={prefix} />.{' '}
             <a href={link({ isExact: true })}>Show all keys</a>
           </p>
         )}
@@ -125,7 +125,7 @@ function UsageView({ usage }: { usage: Usage }): VNode {
               <tr key={key}>
                 <td>
                   <a class="mono" href={placeHash({ page: 'keys', prefix, key })}>
-                    {keyText(key)}
+                    <KeyName name={key} />
                   </a>
                 </td>
                 <td class="number">{sizeText(bytes)}</td>

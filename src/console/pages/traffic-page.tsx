@@ -6,8 +6,9 @@ import { ClusterTraffic, GROUPINGS, rateText, SORTS } from '../../client/admin/t
 import type { TopResponse } from '../../wire/gen/etcdts.js';
 import type { Member } from '../data/cluster.js';
 import { explain, type Gateway, needsLogin } from '../data/gateway.js';
-import { keyText, visible } from '../format/bytes.js';
+import { visible } from '../format/bytes.js';
 import { countText, durationText, sizeText } from '../format/quantities.js';
+import { keyLabelText } from '../format/tenant-key.js';
 import { useApp } from '../ui/context.js';
 import { Button, Card, Choice, Empty, Page, Pending, Tile } from '../ui/controls.js';
 import { type Loaded, useLoad } from '../ui/hooks.js';
@@ -18,7 +19,7 @@ import { Charts, TRAFFIC_CHARTS } from './cluster/charts.js';
 const WINDOWS: Readonly<Record<string, number>> = { '5s': 5, '1m': 60, '5m': 300 };
 const SPANS = Object.keys(WINDOWS);
 const LOAD_VIEWS = [...GROUPINGS, 'members'] as const;
-const FORMATS = { name: visible, key: keyText, size: sizeText };
+const FORMATS = { name: visible, key: keyLabelText, size: sizeText };
 const POLL_MS = 2000;
 const TREND_REPORTS = 30;
 

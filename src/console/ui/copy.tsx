@@ -27,7 +27,13 @@ export function CopyButton({ text, label = 'Copy' }: { text: string; label?: str
     );
   const reset = (): void => setOutcome('');
   return (
-    <Button aria-live="polite" onClick={copy} onBlur={reset} onMouseLeave={reset}>
+    <Button
+      aria-live="polite"
+      title="Copy to the clipboard"
+      onClick={copy}
+      onBlur={reset}
+      onMouseLeave={reset}
+    >
       {outcome || label}
     </Button>
   );

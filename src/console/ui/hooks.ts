@@ -71,18 +71,26 @@ export function useTask<Value>(): Loaded<Value> & {
   };
 }
 
-/** Loads again when `inputs` change, after every action, and optionally at an interval. */
+/**
+ * Loads again when `inputs` change, after every action, and optionally at an interval.
+ * The requests of such a poll are paced.
+ */
 export function useLoad<Value>(
-  load: (signal: AbortSignal) => Promise<Value>,
+  load: (signal: AbortSignal, isPoll: boolean) => Promise<Value>,
   inputs: readonly unknown[],
   intervalMs?: number,
-): Loaded<Value> & { reload(): void } {
-  const { monitor } = useApp();
+): Loaded<Value> & { readonly isPolling: boolean; reload(): void } {
+  const { gateway, monitor } = useApp();
   const task = useTask<Value>();
-  const reload = (): void => task.start(load);
+  const wasPoll = useRef(false);
+  const start = (isPoll: boolean): void => {
+    wasPoll.current = isPoll;
+    task.start((signal) => load(isPoll ? gateway.pacer.pace(signal) : signal, isPoll));
+  };
+  const reload = (): void => start(false);
   useLayoutEffect(reload, [monitor.epoch, ...inputs]);
-  useInterval(() => task.isBusy || monitor.isLoginRequired || reload(), intervalMs);
-  return { ...task, reload };
+  useInterval(() => task.isBusy || monitor.isLoginRequired || start(true), intervalMs);
+  return { ...task, isPolling: task.isBusy && wasPoll.current, reload };
 }
 
 /**

@@ -9,6 +9,7 @@ import { keyText } from '../../format/bytes.js';
 import { countOf, countText, sizeText } from '../../format/quantities.js';
 import { useApp } from '../../ui/context.js';
 import { Button, Empty, ErrorText, LiveBadge } from '../../ui/controls.js';
+import { KeyName } from '../../ui/key-name.js';
 import type { Listing } from './use-key-tree.js';
 
 const COLUMNS = ['Key', 'Value', 'Size', 'Revision', 'Version'];
@@ -38,7 +39,7 @@ export function KeyList({ listing }: { listing: Listing }): VNode {
     return (
       <li key={`folder ${row.id}`} style={style}>
         <Button class="folder" data-row aria-expanded={row.isOpen} onClick={toggle}>
-          {keyText(row.name)}
+          <KeyName name={row.prefix} offset={row.prefix.length - row.name.length} />
           <small>{countText(row.count)}</small>
         </Button>
       </li>
@@ -53,7 +54,8 @@ export function KeyList({ listing }: { listing: Listing }): VNode {
         {top ? (
           <span>
             {countOf(top.count, noun)}
-            {top.prefix && ` under ${keyText(top.prefix)}`}
+            {top.prefix && ' under '}
+            <KeyName name={top.prefix} />
           </span>
         ) : (
           !error && 'Loading…'

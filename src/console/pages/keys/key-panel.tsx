@@ -15,10 +15,11 @@ import { type Dialog, mayEdit, useApp } from '../../ui/context.js';
 import { Action, Button, LiveBadge, Pending, Pre } from '../../ui/controls.js';
 import { CopyButton } from '../../ui/copy.js';
 import { useInterval, useLoad, useVersion } from '../../ui/hooks.js';
+import { KeyName } from '../../ui/key-name.js';
 import { placeHash } from '../../ui/place.js';
 import { type Draft, KeyEditor, whyNotEditable } from './key-editor.js';
 import { KeyHistory } from './key-history.js';
-import { mayCopy, renameOrCopy } from './rename-dialogs.js';
+import { duplicate, mayCopy, rename } from './rename-dialogs.js';
 import { undoKeyDelete } from './undo-dialogs.js';
 
 /** More is shown on request, because browsers lay out every line. */
@@ -50,6 +51,11 @@ export function KeyPanel({
   const isViewing = start.value !== undefined && draft === undefined;
   const isEditable = isViewing && mayEdit(app, range);
   const text = (): string => (current && plainText(current.value)) ?? '';
+  // The editor lets the user change the duplicate before any client sees it.
+  const startDuplicate = (): void =>
+    onDuplicate && !obstacle
+      ? onDuplicate({ key: `${name}-copy`, text: text() })
+      : app.open(duplicate(app, name, 'key'));
 
   const write = async (value: Uint8Array | undefined): Promise<string> => {
     const { kind } = await store.write({ key: name, value, seen: current });
@@ -77,28 +83,28 @@ export function KeyPanel({
   return (
     <section class="panel" aria-label="Key">
       <header class="panel-head">
-        <h2 class="mono">{keyText(name)}</h2>
+        <h2 class="mono">
+          <KeyName name={name} />
+        </h2>
+        <CopyButton label="Copy name" text={keyText(name)} />
         {start.value && place.at === undefined && <LiveBadge state={changes.state} />}
         <a class="button" href={link({ key: undefined, change: undefined })} title="Esc" data-close>
           Close
         </a>
       </header>
       <Pending of={start} />
-      {isViewing && (
+      {isViewing && (isEditable || mayCopy(app)) && (
         <div class="actions key-actions">
           {isEditable && !obstacle && (
             <Button onClick={() => setDraft({ key: name, text: text(), seen: current })}>
               {current ? 'Edit' : 'Create'}
             </Button>
           )}
-          <CopyButton label="Copy key" text={keyText(name)} />
-          {current && onDuplicate && !obstacle && (
-            <Button onClick={() => onDuplicate({ key: `${name}-copy`, text: text() })}>
+          {current && isEditable && <Action dialog={() => rename(app, name, 'key')}>Rename</Action>}
+          {current && mayCopy(app) && (
+            <Button title="Create another key with this value" onClick={startDuplicate}>
               Duplicate
             </Button>
-          )}
-          {current && mayCopy(app) && (
-            <Action dialog={() => renameOrCopy(app, name, 'key')}>Rename or copy</Action>
           )}
           {current && isEditable && <Action dialog={() => remove(current)}>Delete</Action>}
           {isEditable && <span class="quiet">{obstacle}</span>}

@@ -11,7 +11,7 @@ import { type Draft, KeyEditor } from './key-editor.js';
 import { enterList, KeyList } from './key-list.js';
 import { KeyPanel } from './key-panel.js';
 import { KeySearch } from './key-search.js';
-import { mayCopy, renameOrCopy } from './rename-dialogs.js';
+import { duplicate, mayCopy, rename } from './rename-dialogs.js';
 import { useKeyTree } from './use-key-tree.js';
 
 export function KeysPage(): VNode {
@@ -77,17 +77,16 @@ export function KeysPage(): VNode {
               </Button>
               <Action dialog={() => exportPrefix(app, prefix)}>Export</Action>
               {mayWrite && <Action dialog={() => importFile(app)}>Import</Action>}
-              {mayCopy(app) && (
-                <Action
-                  dialog={() =>
-                    renameOrCopy(app, mayWrite ? writablePrefix(prefix) : prefix, 'prefix')
-                  }
-                >
-                  Rename or copy
-                </Action>
-              )}
               {editable.length > 0 && session.hasLeader && (
                 <Action dialog={() => rollBack(app, writablePrefix(prefix))}>Roll back</Action>
+              )}
+              {mayWrite && (
+                <Action dialog={() => rename(app, writablePrefix(prefix), 'prefix')}>
+                  Rename prefix
+                </Action>
+              )}
+              {mayCopy(app) && (
+                <Action dialog={() => duplicate(app, prefix, 'prefix')}>Duplicate prefix</Action>
               )}
               {mayWrite && (
                 <Action dialog={() => deletePrefix(app, writablePrefix(prefix))}>

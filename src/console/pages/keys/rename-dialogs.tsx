@@ -1,10 +1,10 @@
-// The dialogs that rename or copy a key or a prefix: the form, the preview and the result.
+// The dialogs that rename or duplicate a key or a prefix: the form, the preview and the result.
 
 import type { VNode } from 'preact';
 import type { Tone } from '../../data/cluster.js';
 import { explain } from '../../data/gateway.js';
 import type { KeyRange } from '../../data/key-set.js';
-import { Rename, type RenameResult } from '../../data/rename.js';
+import { exceedsQuota, Rename, type RenameResult } from '../../data/rename.js';
 import {
   isNested,
   type PlannedKey,
@@ -15,23 +15,40 @@ import {
 import { rangeOfPrefix } from '../../data/store.js';
 import { refuseOrphans } from '../../data/tenant-keys.js';
 import { keyText } from '../../format/bytes.js';
-import { countOf } from '../../format/quantities.js';
+import { countOf, countText } from '../../format/quantities.js';
 import { typedKey } from '../../format/typed-key.js';
 import { type App, type Dialog, isWritable } from '../../ui/context.js';
-import { Badge, ErrorText, Field, Select, Table } from '../../ui/controls.js';
+import { Badge, ErrorText, Field, Table } from '../../ui/controls.js';
+
+type Scope = 'key' | 'prefix';
 
 const PREVIEW_KEYS = 100;
-const ACTIONS = Object.entries({ rename: 'Rename', copy: 'Copy' });
 
 /** A copy needs write permission only for its destination, which can be anywhere. */
 export function mayCopy(app: App): boolean {
   return isWritable(app) && app.session.writable.clip(rangeOfPrefix('')).length > 0;
 }
 
-export function renameOrCopy(app: App, source: string, scope: 'key' | 'prefix'): Dialog {
-  const isPrefix = scope === 'prefix';
-  const isCopy = !app.session.writable.covers(rangeOf(source, isPrefix));
-  return requestForm(app, { source, destination: source, isPrefix, isCopy });
+export function rename(app: App, source: string, scope: Scope): Dialog {
+  return requestForm(app, {
+    source,
+    destination: source,
+    isPrefix: scope === 'prefix',
+    isCopy: false,
+  });
+}
+
+export function duplicate(app: App, source: string, scope: Scope): Dialog {
+  return requestForm(app, {
+    source,
+    destination: source,
+    isPrefix: scope === 'prefix',
+    isCopy: true,
+  });
+}
+
+function verbsOf({ isCopy }: RenameRequest): { verb: string; done: string } {
+  return isCopy ? { verb: 'Duplicate', done: 'Duplicated' } : { verb: 'Rename', done: 'Renamed' };
 }
 
 function rangeOf(name: string, isPrefix: boolean): KeyRange {
@@ -39,21 +56,16 @@ function rangeOf(name: string, isPrefix: boolean): KeyRange {
 }
 
 function requestForm(app: App, initial: RenameRequest, failure = ''): Dialog {
-  const { isPrefix } = initial;
+  const { isPrefix, isCopy } = initial;
   const noun = isPrefix ? 'prefix' : 'key';
   const field = (label: string, name: 'source' | 'destination'): VNode => (
     <Field label={label} name={name} class="mono" defaultValue={keyText(initial[name])} required />
   );
   return {
-    title: `Rename or copy a ${noun}`,
+    title: `${verbsOf(initial).verb} a ${noun}`,
     body: (
       <>
         <ErrorText>{failure}</ErrorText>
-        <Select
-          label="Action"
-          name="operation"
-          options={initial.isCopy ? [...ACTIONS].reverse() : ACTIONS}
-        />
         {field(`Source ${noun}`, 'source')}
         {field(`Destination ${noun}`, 'destination')}
       </>
@@ -65,7 +77,7 @@ function requestForm(app: App, initial: RenameRequest, failure = ''): Dialog {
         source: typedKey(form.text('source'), initial.source),
         destination: typedKey(form.text('destination'), initial.destination),
         isPrefix,
-        isCopy: form.text('operation') === 'copy',
+        isCopy,
       };
       requirePermissions(app, request);
       const plan = await planRename(app.store, request, task);
@@ -91,25 +103,24 @@ function requirePermissions({ session }: App, request: RenameRequest): void {
 
 function preview(app: App, plan: RenamePlan): Dialog {
   const { keys, isCopy, destination } = plan;
-  const verb = isCopy ? 'Copy' : 'Rename';
+  const { verb } = verbsOf(plan);
   const existing = keys.filter(({ targetRevision }) => targetRevision > 0);
   const leased = keys.filter(({ isLeased }) => isLeased).length;
+  // The keys that need a decision come first.
+  const rankOf = (key: PlannedKey): number => (key.targetRevision > 0 ? 0 : key.isLeased ? 1 : 2);
   return {
     title: `${verb} ${countOf(keys.length, 'key')} to ${keyText(destination)}`,
     body: (
       <>
         {isNested(plan) && <p>Keys that are already under the destination are left out.</p>}
-        <KeyPairs
-          rows={[...existing, ...keys.filter(({ targetRevision }) => targetRevision === 0)]}
-          status={({ targetRevision }) =>
-            targetRevision > 0 ? ['warn', 'exists'] : ['good', 'create']
-          }
-        />
-        {leased > 0 && (
-          <p class="warning">
-            The destination keeps the lease of {countOf(leased, 'key')}.
-            {!isCopy && ' Renaming the key of a lock or an election can admit a second holder.'}
-          </p>
+        <KeyPairs rows={[...keys].sort((a, b) => rankOf(a) - rankOf(b))} status={plannedStatus} />
+        {leased > 0 && <p class="warning">{leaseWarning(app, plan, leased)}</p>}
+        {leased > 0 && isCopy && plan.isPrefix && (
+          <Field
+            label={`Duplicate ${countOf(leased, 'leased key')} instead of skipping`}
+            name="leased"
+            type="checkbox"
+          />
         )}
         {existing.length > 0 && (
           <Field
@@ -123,22 +134,50 @@ function preview(app: App, plan: RenamePlan): Dialog {
     verb,
     kind: isCopy && existing.length === 0 ? undefined : 'destructive',
     isWide: true,
-    run: (form, task) =>
-      new Rename(app.store, plan, task).apply({ overwrites: form.text('overwrite') !== '' }).then(
+    run: (form, task) => {
+      const work = new Rename(app.store, plan, task);
+      const overwrites = form.text('overwrite') !== '';
+      const copiesLeased = !plan.isPrefix || form.text('leased') !== '';
+      return work.apply({ overwrites, copiesLeased }).then(
         (result) => conclude(app, plan, result),
-        (error) => {
-          const advice = `The ${verb.toLowerCase()} may be incomplete. Preview again to continue it.`;
-          return requestForm(app, plan, `${advice} ${explain(error)}`);
-        },
-      ),
+        (error) => requestForm(app, plan, failureText(plan, work.written, error)),
+      );
+    },
   };
+}
+
+function plannedStatus({ targetRevision, isLeased }: PlannedKey): [Tone, string] {
+  if (targetRevision > 0) return ['warn', 'exists'];
+  return isLeased ? ['warn', 'has a lease'] : ['good', 'create'];
+}
+
+function leaseWarning({ session }: App, { isCopy }: RenamePlan, leased: number): string {
+  if (isCopy)
+    return "A duplicate gets no lease, so it never expires. That of a lock would stay locked, and that of a service's instance would stay listed.";
+  // A tenant's users may write all of its keys.
+  const mayDenyRenewals = session.authEnabled && !session.tenant;
+  return [
+    `The destination keeps the lease of ${countOf(leased, 'key')}.`,
+    mayDenyRenewals &&
+      "If the lease's owner may not write the destination, its renewals are denied, and it loses the lease with all of its keys and locks.",
+    'Renaming the key of a lock or an election can admit a second holder.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function failureText(plan: RenamePlan, written: number, error: unknown): string {
+  if (!exceedsQuota(error))
+    return `Some keys may not have been written. Preview again to continue. ${explain(error)}`;
+  const progress = `${verbsOf(plan).done} ${countText(written)} of ${countOf(plan.keys.length, 'key')}`;
+  const reason = plan.isCopy ? '' : ' A key counts twice while it is renamed.';
+  return `${progress}: ${explain(error)}.${reason} Delete other keys or ask an administrator to raise the quota, and then preview again.`;
 }
 
 function conclude({ go }: App, plan: RenamePlan, result: RenameResult): Dialog | string {
   const { written, skipped, created } = result;
-  const { isCopy, isPrefix, destination } = plan;
-  const verb = isCopy ? 'Copied' : 'Renamed';
-  const title = `${verb} ${countOf(written, 'key')} to ${keyText(destination)}`;
+  const { isPrefix, destination } = plan;
+  const title = `${verbsOf(plan).done} ${countOf(written, 'key')} to ${keyText(destination)}`;
   if (skipped.length === 0 && created === 0) {
     go(isPrefix ? { prefix: destination } : { key: destination, change: undefined });
     return `${title}.`;

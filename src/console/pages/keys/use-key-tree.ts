@@ -28,12 +28,17 @@ function listedKeys(tree: KeyTree): KeyValue[] {
 }
 
 export function useKeyTree(): Listing {
-  const { store, place, session, monitor } = useApp();
+  const { store, gateway, place, session, monitor } = useApp();
   const { prefix, at, key } = place;
   const tree = useMemo(() => new KeyTree(store, prefix, at), [prefix, at]);
   const previews = useMemo(() => new Previews(store, at), [tree]);
   const queue = useMemo(
-    () => ({ controller: new AbortController(), tail: Promise.resolve(), isRefreshDue: false }),
+    () => ({
+      controller: new AbortController(),
+      tail: Promise.resolve(),
+      isRefreshDue: false,
+      awaitedSteps: 0,
+    }),
     [tree, monitor.epoch],
   );
   const [version, onUpdated] = useVersion();
@@ -41,8 +46,8 @@ export function useKeyTree(): Listing {
   const [error, setError] = useState('');
   const [firstRead, setFirstRead] = useState<{ revision: number } | undefined>(undefined);
 
-  const update = (step: Step): void => {
-    const { signal } = queue.controller;
+  const { signal } = queue.controller;
+  const enqueue = (step: Step): void => {
     queue.tail = queue.tail.then(async () => {
       try {
         await step(signal);
@@ -54,6 +59,23 @@ export function useKeyTree(): Listing {
       }
     });
   };
+
+  const update = (step: Step): void => {
+    queue.awaitedSteps++;
+    gateway.pacer.release(signal);
+    enqueue(() => {
+      queue.awaitedSteps--;
+      return step(signal);
+    });
+  };
+
+  /** Its requests are paced, unless a step of the user waits behind it. */
+  const updateInBackground = (step: Step): void =>
+    enqueue(async () => {
+      if (queue.awaitedSteps === 0) gateway.pacer.pace(signal);
+      await step(signal);
+      await previews.load(listedKeys(tree), { signal, onMore: redraw });
+    });
 
   useLayoutEffect(() => {
     if (
@@ -91,7 +113,7 @@ export function useKeyTree(): Listing {
         queue.isRefreshDue = false;
         return tree.load(signal);
       };
-      setTimeout(() => update(refresh), REFRESH_MS);
+      setTimeout(() => updateInBackground(refresh), REFRESH_MS);
     },
   });
 
