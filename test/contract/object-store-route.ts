@@ -25,6 +25,7 @@ export async function startRoute(
     const current = pending > 0 ? fault : 'none';
     if (current !== 'none') pending--;
     if (current === 'reset' || body === undefined) return void request.socket.resetAndDestroy();
+    if (current === 'web page') return void response.end('<html><body>Sign in</body></html>');
     const [status, code] = responses[current] ?? [];
     if (status !== undefined) {
       response.writeHead(status, { 'content-type': 'application/xml', 'x-ms-error-code': code });

@@ -9,9 +9,18 @@ import { archiveAt } from '../harness/backup-archive.js';
 
 /**
  * `denied` and `offline` apply to reads, `unavailable` to everything; they last until the next fault.
- * The others affect the next two requests. `cut`: the connection ends in the middle of the response.
+ * So does `web page`: another kind of server responds, as on a wrong port. The others affect the next
+ * two requests. `cut`: the connection ends in the middle of the response.
  */
-export type Fault = 'none' | 'denied' | 'offline' | 'unavailable' | 'throttled' | 'reset' | 'cut';
+export type Fault =
+  | 'none'
+  | 'denied'
+  | 'offline'
+  | 'unavailable'
+  | 'web page'
+  | 'throttled'
+  | 'reset'
+  | 'cut';
 
 export interface Target {
   /** The URL of an empty archive under this prefix. */
@@ -166,6 +175,11 @@ export function objectStoreContract(
         target.inject(kind);
         await assert.rejects(archive.read('o/a', 0, 1), { kind });
       }
+    });
+
+    rule('a web page is not taken for an empty listing', async (archive, target) => {
+      target.inject('web page');
+      await assert.rejects(archive.page('o/'), /not a listing; check the endpoint/);
     });
 
     for (const fault of ['throttled', 'reset'] as const) {

@@ -151,6 +151,8 @@ describe('Azure Blob Storage', { skip }, () => {
         'https://storage.azure.com/.default',
       ],
     );
+    const closed = { ...env, AZURE_AUTHORITY_HOST: 'https://127.0.0.1:9/' };
+    await assert.rejects(list(url, closed), /cannot get a token from Microsoft Entra ID: /);
     entra.isRefusing = true;
     await assert.rejects(list(url, env), /Identity not found/);
     rmSync(env.AZURE_FEDERATED_TOKEN_FILE);

@@ -13,6 +13,7 @@ import { TokenCache } from './azure-token-cache.js';
 import { transportOver } from './azure-transport.js';
 import type { AzureLocation } from './azure-url.js';
 import { type AgentLike, directAgent, proxyAgent } from './proxy-agent.js';
+import { NOT_A_LISTING } from './store-driver.js';
 
 /** As for S3: short, because the member repeats what has failed. */
 const RETRIES = { maxTries: 3, retryDelayInMs: 200 };
@@ -24,7 +25,10 @@ class LeanContainerClient extends ContainerClient {
       name: 'simplify-listings',
       async sendRequest(request, next) {
         const response = await next(request);
-        response.bodyAsText &&= simplified(response.bodyAsText);
+        const isListing = new URL(request.url).searchParams.get('comp') === 'list';
+        if (!isListing || response.status !== 200) return response;
+        if (!response.bodyAsText?.includes('<EnumerationResults')) throw new Error(NOT_A_LISTING);
+        response.bodyAsText = simplified(response.bodyAsText);
         return response;
       },
     };

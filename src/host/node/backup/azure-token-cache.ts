@@ -36,7 +36,10 @@ export class TokenCache implements TokenCredential {
   }
 
   private async request(scopes: string | string[]): Promise<AccessToken> {
-    const token = await this.source.getToken(scopes);
+    // The SDK's message can be only a code, such as endpoints_resolution_error.
+    const token = await this.source.getToken(scopes).catch((cause: Error) => {
+      throw new Error(`cannot get a token from Microsoft Entra ID: ${cause.message}`, { cause });
+    });
     if (token === null) throw new Error('the identity endpoint returned no token');
     this.token = token;
     return token;

@@ -19,7 +19,7 @@ import { type ObjectRequests, PartedUpload } from './parted-upload.js';
 import { IDLE_TIMEOUT_MS } from './proxy-agent.js';
 import { createS3Client } from './s3-client.js';
 import type { S3Encryption, S3Location } from './s3-url.js';
-import type { DriverUpload, StoreDriver } from './store-driver.js';
+import { type DriverUpload, NOT_A_LISTING, type StoreDriver } from './store-driver.js';
 
 const PARALLEL_DELETES = 16;
 const READ_ATTEMPTS = 3;
@@ -46,6 +46,9 @@ export class S3Driver implements StoreDriver {
       const next = { ...range, ContinuationToken: page.NextContinuationToken };
       page = await this.client.send(new ListObjectsV2Command(next));
     }
+    // The SDK reads any document as an empty page.
+    if ((page.Name ?? page.IsTruncated ?? page.KeyCount ?? page.Contents) === undefined)
+      throw new Error(NOT_A_LISTING);
     requireSorted([range.StartAfter ?? '', ...(page.Contents ?? []).map(({ Key = '' }) => Key)]);
     const objects = (page.Contents ?? []).map(({ Key = '', Size = 0 }) => ({
       name: Key.slice(root.length),

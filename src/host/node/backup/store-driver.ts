@@ -8,6 +8,9 @@ import {
   type StoreDone,
 } from '../../object-store.js';
 
+/** Another kind of server has responded, as on a wrong port. */
+export const NOT_A_LISTING = 'the response is not a listing; check the endpoint and its port';
+
 export interface DriverUpload {
   write(chunks: readonly Uint8Array[], isLast: boolean): Promise<undefined>;
   abort(): Promise<void>;
