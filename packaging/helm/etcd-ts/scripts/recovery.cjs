@@ -87,7 +87,7 @@ async function start(named, options) {
   if (named.length === 0 && !hasData() && env.BACKUP_URL)
     throw new Error(
       `${env.POD_NAME} has no data, and another pod's can be newer than the backup. Run this in a voter ` +
-        `that has data. To start from the backup alone, run "recovery start ${env.BACKUP_URL}".`,
+        `that has data. To start from the backup alone, run "recovery start ${shellWord(env.BACKUP_URL)}".`,
     );
   // Before the check, so that two pods cannot both pass it.
   markBusy();
@@ -186,6 +186,10 @@ function isBusy() {
 /** Their client URLs. */
 function otherVoters() {
   return env.JOIN_ENDPOINTS.split(',').filter((url) => hostOf(url) !== hostOf(env.CLIENT_URL));
+}
+
+function shellWord(text) {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 function hostOf(url) {

@@ -422,6 +422,11 @@ test('an empty pod does not start a recovery from the backup by default', (t) =>
   const refusal = spawnSync(process.execPath, [path, 'start'], { env, encoding: 'utf8' });
   assert.equal(refusal.status, 1);
   assert.ok(refusal.stderr.includes(`"recovery start ${ARCHIVE}"`), refusal.stderr);
+  // A shell would end this URL at the &.
+  const url = 'azblob://backups?account=mine&endpoint=http://127.0.0.1:3';
+  const options = { env: { ...env, BACKUP_URL: url }, encoding: 'utf8' };
+  const { stderr } = spawnSync(process.execPath, [path, 'start'], options);
+  assert.ok(stderr.includes(`"recovery start '${url}'"`), stderr);
   assert.deepEqual(readdirSync(volume), ['recovery.cjs']);
   const misuse = spawnSync(process.execPath, [path, 'start', path, '--continue-backup'], { env });
   assert.match(`${misuse.stderr}`, /--continue-backup needs the backup URL/);
