@@ -421,7 +421,7 @@ export class Raft {
     return hardState(this.core.term, this.core.vote, this.core.log.committed);
   }
 
-  /** Sets the randomized timeout until the next change of role: scenarios and tests. */
+  /** Sets the randomized timeout until the next change of role. */
   setElectionTimeout(ticks: number): void {
     this.core.electionTimeout = ticks;
   }

@@ -9,6 +9,8 @@ import { PROXY_CASES } from './proxy-cases.js';
 import { ROUTE_CASES } from './route-cases.js';
 import { NETWORK_ERRORS, populate, startStage } from './stage.js';
 import { openBrowser, skip } from '../harness/browser/browser.js';
+import { ConsolePage } from '../harness/browser/console-page.js';
+import { startServer } from '../harness/built-server.js';
 
 test('the console on a cluster', { skip }, async (t) => {
   const browser = await openBrowser(t);
@@ -29,4 +31,11 @@ test('the console on a cluster', { skip }, async (t) => {
       await stage.page.close(NETWORK_ERRORS);
     });
   }
+});
+
+test('Cluster shows --avoid-leadership', { skip }, async (t) => {
+  const { clientUrl } = await startServer(t, { flags: ['--avoid-leadership'] });
+  const page = await ConsolePage.open(await openBrowser(t), `${clientUrl}/console/#cluster`);
+  await page.read('td small', 'Avoids leadership');
+  await page.close();
 });

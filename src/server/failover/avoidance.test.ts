@@ -106,6 +106,18 @@ test('each attempt doubles the wait, until the member has followed for 600 elect
   assert.deepEqual([5999, 6000].map(afterFollowing), ['2 at 801', '2 at 11']);
 });
 
+test('a transfer back to the member, or a short time as a follower, resets no wait', () => {
+  const { run, raft, handOver } = start();
+  const followThenLead = () => {
+    raft.lead = 2n;
+    run(only(TWO), 4000);
+    handOver(2n, raft.term);
+    Object.assign(raft, { lead: 1n, term: raft.term + 1 });
+    return run(only(TWO), 500);
+  };
+  assert.deepEqual([1, 2, 3].map(followThenLead), ['2 at 101', '2 at 201', '2 at 401']);
+});
+
 test('of two due voters, the one with fewer attempts is next', () => {
   const { run } = start();
   run(only(TWO));
@@ -132,6 +144,8 @@ for (const [name, prepare, yields] of [
   ['it has a shorter log', older, false],
   ['it has an older term', campaign(MessageType.vote, TERM - 1, LAST_INDEX + 1), false],
   ['it has the same log', campaign(MessageType.preVote, TERM, LAST_INDEX), true],
+  ['it has a newer term', campaign(MessageType.vote, TERM + 1, LAST_INDEX - 1), true],
+  ['it has a shorter log and reports', (it) => [older(it), it.run({ 3: THREE }, 1)], false],
   ['it had a shorter log', (it) => [older(it), it.observe(MessageType.heartbeat, 2n)], true],
   ['three terms were short', terms(2, 1), true],
   ['four terms were short', terms(3, 98), false],
@@ -168,6 +182,18 @@ test('a leader with slow links transfers to a voter with the flag last', () => {
     [outcome(false, false), outcome(true, false), outcome(true, true)],
     ['2 at 81', '3 at 81', '2 at 81'],
   );
+});
+
+test('a voter with the flag waits two reports, and only for a better voter without it', () => {
+  const two = { tripUs: 60_000, avoids: true, reaches: { 1: 60_000, 3: 1000 } };
+  const far = { tripUs: 60_000, reaches: { 1: 60_000, 2: 60_000 } };
+  const near = { ...far, reaches: { 1: 60_000, 2: 1000 } };
+  const outcomes = [far, near].map((three) => {
+    const { run } = start({ avoidsLeadership: false });
+    run({ 2: two, 3: far }, 40);
+    return run({ 2: two, 3: three });
+  });
+  assert.deepEqual(outcomes, ['2 at 41', '2 at 51']);
 });
 
 test('a voter keeps up while its responses and its log are at most three ticks old', () => {

@@ -6,8 +6,8 @@ import { failoverContext, LAST_INDEX, TERM } from '../../../test/doubles/failove
 import { LeaderExit } from './leader-exit.js';
 import { Links } from './links.js';
 
-function follower(voters = 3) {
-  const member = failoverContext({ voters });
+function follower(voters = 3, settings = {}) {
+  const member = failoverContext({ voters, ...settings });
   const links = new Links(member.context);
   const exit = new LeaderExit(member.context, links);
   member.time.advance(1000);
@@ -72,6 +72,26 @@ for (const [name, id, lastIndexes, tripsUs, delayMs] of [
       links.receive(BigInt(peer), report({ tripUs }));
     const order = id === 4n ? [4, 1, 3] : Object.keys(lastIndexes);
     for (const peer of order) notice(peer, { lastIndex: lastIndexes[peer] });
+    time.advance(delayMs - 1);
+    assert.deepEqual(calls, ['forget', 'turn']);
+    time.advance(1);
+    assert.deepEqual(calls, ['forget', 'turn', 'campaign', 'turn']);
+  });
+}
+
+const USUAL = { avoidsLeadership: false, electionTimeoutMs: 1000 };
+const FLAG = { avoidsLeadership: true };
+for (const [name, own, theirs, theirIndex, delayMs] of [
+  ['a member with --avoid-leadership is last', FLAG, USUAL, LAST_INDEX, 105],
+  ['it is first if only its log can win', FLAG, USUAL, LAST_INDEX - 1, 5],
+  ['it is first beside one that has the flag too', FLAG, { ...USUAL, ...FLAG }, LAST_INDEX, 5],
+  ['a longer election timeout is last', { electionTicks: 30 }, USUAL, LAST_INDEX, 105],
+]) {
+  test(`after a leader's exit, ${name}`, () => {
+    const { links, report, notice, time, calls } = follower(3, own);
+    links.receive(3n, report({ tripUs: 0 }), theirs);
+    notice(1);
+    notice(3, { lastIndex: theirIndex });
     time.advance(delayMs - 1);
     assert.deepEqual(calls, ['forget', 'turn']);
     time.advance(1);
