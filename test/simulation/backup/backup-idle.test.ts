@@ -132,7 +132,8 @@ const firstSegment = ({ bucket }) =>
 scenario('an idle uploader lists all pages of a long timeline at each survey', async (cluster) => {
   await cluster.begin(1);
   await cluster.write('v', 40, 1100);
-  await cluster.sleep(MINUTE_MS);
+  // Until after a survey that has counted the pages.
+  await cluster.sleep(6 * MINUTE_MS);
   cluster.bucket.objects.delete(firstSegment(cluster));
   await cluster.sleep(5 * MINUTE_MS);
   assert.equal((await cluster.restore({})).revision, 41);
