@@ -1,6 +1,7 @@
 // Edge cases of recipes, caches, monotonic reads and endpoint discovery, on virtual time.
 
 import assert from 'node:assert/strict';
+import { Code } from '../../src/base/errors.js';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { type CallMessage, type ConnectionMessage, get } from '../../src/client/client.js';
 import { connected, scenario, times } from './client-scenario.js';
@@ -201,3 +202,21 @@ scenario(
     assert.equal((await stream.next()).value?.events.length, 1);
   },
 );
+
+scenario('auth.enable() names the calls that it needs first', 1, async (_cluster, client) => {
+  await assert.rejects(client.auth.enable(), {
+    message: 'etcdserver: root user does not exist',
+    code: Code.failedPrecondition,
+    reason: 'rootUserNotExist',
+    hint: /users\.add\('root', password\) and client\.users\.grantRole\('root', 'root'\)/,
+  });
+  await client.users.add('root', 'secret');
+  await assert.rejects(client.auth.enable(), {
+    message: 'etcdserver: root user does not have root role',
+    code: Code.failedPrecondition,
+    reason: 'rootRoleNotExist',
+    hint: /first call client\.users\.grantRole\('root', 'root'\)$/,
+  });
+  await client.users.grantRole('root', 'root');
+  await client.auth.enable();
+});

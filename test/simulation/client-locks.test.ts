@@ -1,7 +1,13 @@
 // Exclusion, timeouts and loss of locks and leaderships, in the client and in the server's services.
 
 import assert from 'node:assert/strict';
-import type { Client, RequestOptions, Session } from '../../src/client/client.js';
+import { Code } from '../../src/base/errors.js';
+import {
+  type Client,
+  EtcdError,
+  type RequestOptions,
+  type Session,
+} from '../../src/client/client.js';
 import { scenario, times } from './client-scenario.js';
 
 const QUEUE = { prefix: 'job/' };
@@ -118,4 +124,60 @@ scenario('a key that a resumed member creates late is swept', 3, async (cluster,
   await cluster.sleep(10_000);
   const after = await client.kv.list(QUEUE);
   assert.deepEqual([after.count, after.revision], [0, revision + 2]);
+});
+
+const timeoutMs = 200;
+/** Programs compare the message, the code and the reason, so only the hint explains. */
+const timeout = (hint: RegExp) => ({
+  name: 'EtcdError',
+  message: 'context deadline exceeded',
+  code: Code.deadlineExceeded,
+  reason: 'deadlineExceeded',
+  hint,
+});
+
+scenario('a timeout behind a holder names the wait queue', 1, async (_cluster, client) => {
+  const scope = client.within('app/');
+  const campaign = async () =>
+    scope.election('é').campaign(await scope.openSession(), 'v', { timeoutMs });
+  for (const [acquire, queue] of [
+    [() => scope.lock('job', { timeoutMs }), 'job/'],
+    [() => scope.readWriteLock('rw').writeLock({ timeoutMs }), 'rw/'],
+    [() => scope.semaphore('pool', 1).acquire({ timeoutMs }), 'pool/'],
+    [campaign, 'é/'],
+  ] as const) {
+    await acquire();
+    const hint = new RegExp(`^another holder did not release "${queue}" .* raise timeoutMs`);
+    await assert.rejects(acquire(), timeout(hint));
+  }
+});
+
+scenario("a timeout behind the session's own lock says so", 1, async (_cluster, client) => {
+  const session = await client.openSession();
+  await client.lock('job', { session });
+  await assert.rejects(client.lock('job', { session, timeoutMs }), timeout(/not reentrant/));
+});
+
+scenario('a timeout without a response blames no holder', 1, async (cluster, client) => {
+  const session = await client.openSession();
+  cluster.inject(cluster.leader(), 'frozen', 30_000);
+  for (const options of [{ timeoutMs }, { session, timeoutMs }])
+    await assert.rejects(client.lock('job', options), timeout(/the cluster did not respond/));
+});
+
+scenario('the hint about a failed connection takes precedence', 1, async (cluster) => {
+  const lost = cluster.newClient('lost', { endpoints: 'nowhere:2379' });
+  await assert.rejects(lost.lock('job', { timeoutMs: 30_000 }), timeout(/nowhere:2379/));
+});
+
+scenario("a signal's reason gets no hint", 1, async (cluster, client) => {
+  await client.lock('job');
+  const reason = new EtcdError({ code: Code.deadlineExceeded, message: 'of the caller' });
+  for (const delayMs of [0, 200]) {
+    const controller = new AbortController();
+    const waiting = client.lock('job', { signal: controller.signal }).catch((error) => error);
+    await cluster.sleep(delayMs);
+    controller.abort(reason);
+    assert.equal(await waiting, reason);
+  }
 });

@@ -5,6 +5,7 @@ import { isUtf8 } from '../../wire/utf8.js';
 import type { authMethods } from '../../wire/gen/methods.js';
 import { asName, asString, oneOf } from '../calls/arguments.js';
 import type { Calls, RequestOptions } from '../calls/calls.js';
+import { hasReason, withHint } from '../calls/etcd-error.js';
 import { type Key, type KeyRange, type Keys, KeySpace, keyText, prefixEnd } from '../calls/keys.js';
 
 /** In the order of `authpb.Permission.Type`. */
@@ -40,7 +41,18 @@ class AuthCalls {
 export class Auth extends AuthCalls {
   /** Needs a user `root` that has the role `root`. */
   async enable(options?: RequestOptions): Promise<void> {
-    await this.rpc.authEnable({}, options);
+    try {
+      await this.rpc.authEnable({}, options);
+    } catch (error) {
+      const grant = "client.users.grantRole('root', 'root')";
+      if (hasReason(error, 'rootUserNotExist')) {
+        const remedy = `first call client.users.add('root', password) and ${grant}`;
+        throw withHint(error, `authentication needs a user root with the root role; ${remedy}`);
+      }
+      if (hasReason(error, 'rootRoleNotExist'))
+        throw withHint(error, `the user root does not get its role by itself; first call ${grant}`);
+      throw error;
+    }
   }
 
   async disable(options?: RequestOptions): Promise<void> {

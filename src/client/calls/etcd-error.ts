@@ -41,7 +41,10 @@ export class EtcdError extends Error {
   declare readonly compactRevision?: number;
   /** From a tenant's rate limit: the time after which a request is admitted again. */
   declare readonly retryAfterMs?: number;
-  /** If no endpoint is connected: a line for each, with the cause and the option to set. */
+  /**
+   * The cause and the remedy: of a lock's or a campaign's timeout, and of a refused `auth.enable()`.
+   * If no endpoint is connected: a line for each, with the cause and the option to set.
+   */
   declare readonly hint?: string;
 
   constructor(status: ClientStatus, cause?: unknown) {
@@ -73,6 +76,12 @@ export function invalidArgument(message: string): EtcdError {
 
 export function clientError(code: StatusCode, reason: Reason, message: string): EtcdError {
   return new EtcdError({ code, reason, message: `etcdclient: ${message}` });
+}
+
+/** A hint about the connection takes precedence. */
+export function withHint(error: EtcdError, hint: string): EtcdError {
+  if (error.hint !== undefined) return error;
+  return new EtcdError({ ...error, message: error.message, hint } as ClientStatus, error.cause);
 }
 
 /**

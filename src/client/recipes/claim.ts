@@ -13,11 +13,11 @@ import { watchDeletion } from '../streams/deletion-watch.js';
 import { keyQueueOf } from './key-queue.js';
 import { keyOf, type LineOptions, type Place, PlaceInLine, releaseKey } from '../streams/line.js';
 import type { Session } from '../keyspace/session.js';
-import { hasReason, rejection, type EtcdError } from '../calls/etcd-error.js';
+import { hasReason, rejection, type EtcdError, withHint } from '../calls/etcd-error.js';
 import { bounded } from '../calls/waits.js';
 import { onAbort, newLifetime } from '../calls/signals.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
-import { type KeySpace, prefixRange } from '../calls/keys.js';
+import { type KeySpace, keyText, prefixRange } from '../calls/keys.js';
 import { rejectArgument } from '../calls/arguments.js';
 import { readRange } from '../streams/read-range.js';
 
@@ -38,6 +38,9 @@ const OVERTAKEN: ClientStatus = {
   message: 'etcdclient: the cluster was restored from a backup in which another key holds the lock',
   reason: 'restored',
 };
+
+export const NO_RESPONSE_HINT =
+  'the cluster did not respond before the call joined the wait queue; raise timeoutMs, or check the cluster with "etcdctl endpoint health"';
 
 /** The claims that the clients of a process hold. They share its clock. */
 const holders = new WeakMap<Clock, Set<Claim>>();
@@ -109,11 +112,24 @@ export class Claim {
       signal.throwIfAborted();
       return place;
     } catch (error) {
+      // A signal's reason reaches the caller unchanged.
+      const isAborted = error === options.signal?.reason || error === signal.reason;
+      const isTimeout = !isAborted && hasReason(error, 'deadlineExceeded');
+      const failure = isTimeout ? withHint(error, this.timeoutHint()) : error;
       await this.release({ timeoutMs: CLIENT_CLEANUP_WAIT_MS }).catch(() => undefined);
-      return rejection(error);
+      return rejection(failure);
     } finally {
       stopListening();
     }
+  }
+
+  private timeoutHint(): string {
+    const { prefix, space } = this.options;
+    const queue = JSON.stringify(keyText(prefix.slice(space.prefix.length)));
+    if (this.line === undefined)
+      return `an earlier call with the same session still holds or waits for ${queue}, which is not reentrant; release that first, or raise timeoutMs`;
+    if (!this.hasJoined) return NO_RESPONSE_HINT;
+    return `another holder did not release ${queue} in time; raise timeoutMs, or omit it to wait without a limit. The oldest key with that prefix belongs to a holder`;
   }
 
   /** Deletes the key. If the wait ends first, the deletion continues in the background. */

@@ -11,7 +11,7 @@ import { newCompare } from '../../wire/gen/etcdserverpb.js';
 import { EMPTY_BYTES, fromLatin1 } from '../../base/bytes.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../../base/limits.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
-import { Claim, type ClaimOptions, releaseLimits } from './claim.js';
+import { Claim, type ClaimOptions, NO_RESPONSE_HINT, releaseLimits } from './claim.js';
 import { type Place } from '../streams/line.js';
 import {
   asSession,
@@ -24,7 +24,7 @@ import type { Condition } from '../keyspace/txn.js';
 import { remaining } from '../calls/waits.js';
 import { checkOptions, asReference, type Checks } from '../calls/arguments.js';
 import { Printable } from '../calls/printable.js';
-import { hasReason } from '../calls/etcd-error.js';
+import { hasReason, withHint } from '../calls/etcd-error.js';
 import type { Bytes } from '../calls/ownership.js';
 import type { Unchecked } from '../calls/unchecked.js';
 
@@ -120,6 +120,15 @@ export async function tryLock(
   }
 }
 
+async function openOwnSession(caller: Caller, options: LockOptions): Promise<Session> {
+  try {
+    return await openSession(caller, options);
+  } catch (error) {
+    const isTimeout = error !== options.signal?.reason && hasReason(error, 'deadlineExceeded');
+    throw isTimeout ? withHint(error, NO_RESPONSE_HINT) : error;
+  }
+}
+
 export async function acquireLock(
   caller: Caller,
   queue: LockQueue,
@@ -128,7 +137,7 @@ export async function acquireLock(
   const line = { ...queue, value: EMPTY_BYTES, replacesValue: false };
   const startUs = caller.connection.host.clock.monotonicUs();
   const shared = options.session ?? (isOpenSession(options.lease) ? options.lease : undefined);
-  const session = shared ?? (await openSession(caller, options));
+  const session = shared ?? (await openOwnSession(caller, options));
   const endSession: Release = async (limits) => {
     if (shared !== undefined) return;
     // The caller's lease may have other keys.
