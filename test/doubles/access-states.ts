@@ -41,6 +41,18 @@ export function randomDocument(random, tenantNames = []) {
   return { roles, tenants, users };
 }
 
+/** The same document for another team, whose users and roles have other names. */
+export function renamed({ roles, users }) {
+  const other = (name) => (name === 'root' ? name : `${name}2`);
+  const mapped = (all, change) =>
+    Object.fromEntries(Object.entries(all).map(([name, one]) => [other(name), change(one)]));
+  return {
+    roles: mapped(roles, (permissions) => permissions),
+    tenants: {},
+    users: mapped(users, (user) => ({ ...user, roles: user.roles.map(other) })),
+  };
+}
+
 export function passwordsOf({ users }) {
   return new Map(Object.entries(users).map(([name, user]) => [name, user['password-env']]));
 }
@@ -49,10 +61,18 @@ export function permissionOf({ type, key, from, to = '\0' }) {
   return { permType: TYPES.indexOf(type), key: key ?? from, rangeEnd: key ? '' : to };
 }
 
-/** Create it before the first step. `newPasswords` has the users whose password must change. */
-export function guaranteeOf(auth, document, { prunes, newPasswords }) {
+/**
+ * Create it before the first step. `newPasswords` has the users whose password must change.
+ * `sharedUser` has roles of two files, so it keeps only what one role allows in both states.
+ */
+export function guaranteeOf(auth, document, { prunes, newPasswords, sharedUser = '' }) {
   const { roles, users } = expectedState(auth, document, prunes);
-  const bounds = USERS.map((name) => ({
+  const lasting = (users[sharedUser]?.roles ?? []).flatMap((role) => {
+    const before = expectedAccess({ roles: [role] }, { [role]: auth.permissionsOf(role) });
+    return expectedAccess({ roles: [role] }, roles).filter((one) => before.includes(one));
+  });
+  const names = new Set([...ordinaryUsers(auth), ...Object.keys(document.users)]);
+  const bounds = [...names].map((name) => ({
     name,
     hash: auth.login(name)?.hash,
     before: observedAccess(auth, name),
@@ -64,7 +84,8 @@ export function guaranteeOf(auth, document, { prunes, newPasswords }) {
         const now = observedAccess(auth, name);
         const ofPassword = auth.login(name)?.hash === hash ? before : after;
         const allowed = newPasswords.has(name) ? ofPassword : [...before, ...after];
-        const lapsed = before.find((one) => after.includes(one) && !now.includes(one));
+        const kept = name === sharedUser ? lasting : before.filter((one) => after.includes(one));
+        const lapsed = kept.find((one) => !now.includes(one));
         const appeared = now.find((one) => !allowed.includes(one));
         assert.ok(!lapsed, `user ${name} lost: ${lapsed}`);
         assert.ok(!appeared, `user ${name} gained: ${appeared}`);
@@ -90,6 +111,7 @@ export function guaranteeOf(auth, document, { prunes, newPasswords }) {
   };
 }
 
+const ordinaryUsers = (auth) => auth.userNames().filter((name) => name !== 'root');
 const isOrdinary = (role) => !role.startsWith('__tenants/');
 const rightsOf = ({ permType }) => (permType === 2 ? ['read', 'write'] : [TYPES[permType]]);
 const rightsByRange = (all) =>
@@ -101,7 +123,7 @@ function expectedState(auth, document, prunes) {
   const [roles, users, tenants] = [{}, {}, new Tenants(auth)];
   for (const name of prunes ? [] : auth.roleNames().filter(isOrdinary))
     roles[name] = auth.permissionsOf(name);
-  for (const name of USERS.filter((one) => !prunes && auth.hasUser(one))) {
+  for (const name of prunes ? [] : ordinaryUsers(auth)) {
     const tenant = tenants.ofUser(name);
     users[name] = tenant
       ? { tenant: tenant.name, 'read-only': tenants.isReader(tenant, name) }

@@ -5,6 +5,8 @@
 // - update records a new limit before it removes the old one;
 // - a user gets its new role before it loses the old one;
 // - delete withdraws write access first and removes the role last, so it can be repeated.
+//
+// `auth apply` counts these entries to detect other clients (cli/etcdctl/access-file/revision-count.ts).
 
 import {
   dataPrefixOf,

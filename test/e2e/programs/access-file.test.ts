@@ -95,3 +95,55 @@ test('a certificate identifies the caller, and a failed step ends the run', asyn
     users: { ci: { roles: ['root'] }, root: { roles: ['root'] } },
   });
 });
+
+async function startApply(t) {
+  const server = await startServer(t, { flags: ['--bcrypt-cost=4'] });
+  const ctl = (line, input) => new EtcdctlProcess(server.clientUrl, line, input);
+  return { ctl, auth: clientOf(t, server).rpc.auth };
+}
+
+test('a run fails when another client changes a role, and the next one continues', async (t) => {
+  const { ctl, auth } = await startApply(t);
+  const file = `roles: {${Array.from({ length: 300 }, (_, i) => `r${i}: []`)}}`;
+  const run = ctl('auth apply - --yes', file);
+  while ((await auth.roleList()).roles.length === 0 && run.child.exitCode === null);
+  await auth.roleAdd({ name: 'other' });
+  await run.fails(/another client changed users or roles .* after \d+ of 300 changes/);
+  assert.doesNotMatch(run.stdout, /applied/);
+  await ctl('auth apply - --yes', file).output();
+  assert.equal((await auth.roleList()).roles.length, 301);
+});
+
+test("a run warns of a wildcard, and of another file's temporary role, which stays", async (t) => {
+  const { ctl, auth } = await startApply(t);
+  const role = '__auth-apply/0123456789abcdef';
+  await auth.roleAdd({ name: role });
+  await auth.userAdd({ name: 'a', password: 'a' });
+  await auth.userGrantRole({ user: 'a', role });
+  const file = 'roles: {b: [{type: read, prefix: /b/*}]}';
+  const { warnings } = JSON.parse(await ctl('auth apply - --yes -w json', file).output());
+  assert.match(warnings[0], /^stdin:1: field "prefix" has a "\*", which is taken literally/);
+  assert.match(warnings.at(-1), /temporary role __auth-apply\/\w+ of "a" stays/);
+  assert.deepEqual((await auth.userGet({ name: 'a' })).roles, [role]);
+});
+
+test('following the advice gives a password to a user that was created without one', async (t) => {
+  const { ctl, auth } = await startApply(t);
+  const path = join(temporaryFolder(t, 'access'), 'password');
+  writeFileSync(path, 'pw');
+  const apply = (users, login = '') => ctl(`${login}auth apply - --yes`, `users: {${users}}`);
+  const root = `root: {roles: [root], password-file: "${path}"}`;
+  await auth.userAdd({ name: 'root', options: { noPassword: true } });
+  const unchecked = apply(root);
+  await unchecked.output();
+  assert.match(unchecked.stderr, /"etcdctl user delete" and apply the file again/);
+  await ctl('user delete root').output();
+  await apply(`${root}, u: {}`).output();
+  await auth.authEnable();
+
+  const [user, login] = [`u: {password-file: "${path}"}`, '--user=root:pw '];
+  await apply(user, login).fails(/"etcdctl user delete" and apply the file again/);
+  await ctl(`${login}user delete u`).output();
+  await apply(user, login).output();
+  await auth.authenticate({ name: 'u', password: 'pw' });
+});

@@ -9,8 +9,8 @@ import {
   findNewPasswords,
   readCluster,
 } from '../../../src/cli/etcdctl/access-file/cluster-reader.js';
-import { executeStep } from '../../../src/cli/etcdctl/access-file/execution.js';
 import { parseAccessFile } from '../../../src/cli/etcdctl/access-file/parser.js';
+import { runPlan } from '../../../src/cli/etcdctl/access-file/plan-run.js';
 import { planAccess } from '../../../src/cli/etcdctl/access-file/planner.js';
 import { createPrng } from '../../../src/host/prng.js';
 import { guaranteeOf, passwordsOf, randomDocument } from '../../doubles/access-states.js';
@@ -30,8 +30,10 @@ function commandOf(connection, document, prunes = false) {
   const check = (cluster) => findNewPasswords(connection, { cluster, file }, passwords);
   return async (stepsMax) => {
     const reading = await readCluster(connection, check);
-    const steps = planAccess({ ...reading, file, prunes, caller: 'root' });
-    for (const step of steps.slice(0, stepsMax)) await executeStep(connection, step, passwords);
+    const input = { ...reading, file, prunes, caller: 'root' };
+    const steps = planAccess(input);
+    const plan = { input, steps: steps.slice(0, stepsMax), passwords };
+    assert.deepEqual(await runPlan(connection, plan, () => undefined), { kind: 'applied' });
     return steps.length;
   };
 }

@@ -1,13 +1,21 @@
 // Reads a cluster's users, roles and tenants at one auth revision, and checks passwords against it.
 
-import { isTenantName, parseTenant, TENANTS_PREFIX, type Tenant } from '../../../auth/tenants.js';
+import { isTenantName, parseTenant, TENANTS_PREFIX } from '../../../auth/tenants.js';
 import { quote } from '../../../base/quote.js';
 import { hasReason } from '../../../client/calls/etcd-error.js';
 import type { Client } from '../../../client/client.js';
 import type { Permission } from '../../../wire/gen/authpb.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 import { type Grant, TYPE_NAMES } from './grants.js';
-import { type AccessFile, type ClusterAccess, FileError, type Membership } from './model.js';
+import {
+  type AccessFile,
+  type ClusterAccess,
+  type ClusterTenant,
+  FileError,
+  type Membership,
+  ROOT,
+} from './model.js';
+import { isAdministrator } from './target.js';
 
 /** Each of these reads is a Raft entry, and concurrent ones share a WAL write. */
 const READS_AT_ONCE = 256;
@@ -21,6 +29,7 @@ export interface Connection {
 
 export interface Reading {
   readonly cluster: ClusterAccess;
+  readonly authRevision: number;
   readonly isAuthEnabled: boolean;
   /** The users for which `checkPasswords` found another password. */
   readonly newPasswords: ReadonlySet<string>;
@@ -38,7 +47,7 @@ export async function readCluster(
     if (cluster === undefined) continue;
     const newPasswords = (enabled && (await checkPasswords?.(cluster))) || new Set<string>();
     if ((await rpc.auth.authStatus({}, limit)).authRevision === authRevision)
-      return { cluster, isAuthEnabled: enabled, newPasswords };
+      return { cluster, authRevision, isAuthEnabled: enabled, newPasswords };
   }
   const message = 'another client keeps changing users or roles; try again when it has finished';
   throw new Failure(ExitCode.error, message);
@@ -60,7 +69,7 @@ export async function findNewPasswords(
       if (hasReason(error, 'noPasswordUser')) {
         throw new FileError(
           file.users.get(name)?.password?.line,
-          `user ${quote(name)} was created without a password, and etcd cannot add one; use another name, or delete the user first`,
+          `user ${quote(name)} was created without a password, and etcd cannot add one; ${noPasswordAdvice(name, cluster)}`,
         );
       }
       if (!hasReason(error, 'authFailed')) throw error;
@@ -70,18 +79,26 @@ export async function findNewPasswords(
   return differing;
 }
 
+/** Root cannot be deleted, and an administrator may be the caller. */
+function noPasswordAdvice(name: string, { users }: ClusterAccess): string {
+  if (name === ROOT)
+    return 'remove its password field, and give a new user the password and "roles: [root]"';
+  const caller = isAdministrator(users.get(name)) ? ' as another user with the root role' : '';
+  return `use another name, or delete the user with "etcdctl user delete" and apply the file again${caller}`;
+}
+
 /** Tenants are parsed from their roles, which a Go etcd member serves too. */
 export function clusterAccessOf(
   storedRoles: ReadonlyMap<string, readonly Permission[]>,
   storedUsers: ReadonlyMap<string, readonly string[]>,
 ): ClusterAccess {
-  const tenants = new Map<string, Tenant>();
+  const tenants = new Map<string, ClusterTenant>();
   const tenantRoles = new Map<string, Membership>();
   for (const [role, permissions] of storedRoles) {
     const name = role.slice(TENANTS_PREFIX.length);
     if (!role.startsWith(TENANTS_PREFIX) || !isTenantName(name)) continue;
     const tenant = parseTenant(name, permissions);
-    tenants.set(name, tenant);
+    tenants.set(name, { ...tenant, hasReaderRole: storedRoles.has(tenant.readerRole) });
     tenantRoles.set(role, { tenant: name, readOnly: false });
     tenantRoles.set(tenant.readerRole, { tenant: name, readOnly: true });
   }

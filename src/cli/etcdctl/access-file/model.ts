@@ -34,6 +34,13 @@ export interface AccessFile {
   readonly roles: Roles;
   readonly tenants: ReadonlyMap<string, { readonly line: number; readonly limits: Limits }>;
   readonly users: ReadonlyMap<string, FileUser>;
+  readonly warnings: readonly FileWarning[];
+}
+
+/** The file is valid, but may not mean what its author intended. */
+export interface FileWarning {
+  readonly line: number;
+  readonly message: string;
 }
 
 export interface ClusterUser {
@@ -42,10 +49,14 @@ export interface ClusterUser {
   readonly memberships: readonly Membership[];
 }
 
+export interface ClusterTenant extends Limits, Pick<Tenant, 'name' | 'status' | 'permissions'> {
+  readonly hasReaderRole: boolean;
+}
+
 /** The roles that define tenants appear only as `tenants` and `memberships`. */
 export interface ClusterAccess {
   readonly roles: Roles;
-  readonly tenants: ReadonlyMap<string, Limits & Pick<Tenant, 'status'>>;
+  readonly tenants: ReadonlyMap<string, ClusterTenant>;
   readonly users: ReadonlyMap<string, ClusterUser>;
 }
 

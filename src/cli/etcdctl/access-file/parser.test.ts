@@ -6,8 +6,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { temporaryFolder } from '../../../../test/harness/folders.js';
+import { Errors } from '../../../base/errors.js';
+import { EtcdError } from '../../../client/calls/etcd-error.js';
 import { Input } from '../input.js';
-import { clusterAccessOf } from './cluster-reader.js';
+import { clusterAccessOf, findNewPasswords } from './cluster-reader.js';
 import { documentOf, yamlLines } from './file-text.js';
 import { parseAccessFile } from './parser.js';
 import { planAccess } from './planner.js';
@@ -70,9 +72,12 @@ test('CRLF, a BOM, UTF-16, comments and JSON give the same plan', async () => {
 test('keys keep their bytes', () => {
   const keyOf = (text) =>
     parseAccessFile(`roles: {r: [{type: read, key: ${text}}]}`).roles.get('r')[0].key;
-  for (const text of ['no', '010', '1e3', '1.10', '0x1F', '2027-01-01', '12:30'])
+  for (const text of ['no', '010', '1e3', '1.10', '0x1F', '2027-01-01', '12:30', 'NULL', 'Null'])
     assert.equal(keyOf(text), text);
-  for (const text of ['null', '~']) assert.equal(keyOf(`"${text}"`), text);
+  for (const text of ['null', '~']) {
+    assert.equal(keyOf(`"${text}"`), text);
+    assert.equal(keyOf(`!!str ${text}`), text);
+  }
   for (const text of ['!!binary /wA=', '{base64: /wA=}']) assert.equal(keyOf(text), '\xff\0');
   assert.equal(keyOf('"\\ud83d\\ude00"'), '\xf0\x9f\x98\x80');
 });
@@ -129,6 +134,8 @@ test('an error names its line, and shows no password', async () => {
     ['tenants:\n  t: {max-keys: -1}', 2, /whole number/],
     [permission('type: read, prefix: '), 3, /"prefix" has no value/],
     [permission('type: read, prefix: ~'), 3, /"prefix" has no value/],
+    [permission('type: read, prefix: !!str '), 3, /"prefix" has no value/],
+    [permission('type: read, prefix: !!null NULL'), 3, /"prefix" has no value/],
     [permission('"type": "read", "prefix": null'), 3, /"prefix" has no value/],
     [permission('"type": "read", "from": "a", "to": null'), 3, /"to" has no value/],
     [permission('type: read, prefix: !!binary ""'), 3, /base64/],
@@ -170,4 +177,62 @@ test('a password comes from a variable, or from a file beside the access file', 
   await assert.rejects(passwordOf('password-file: p', '\n'), /is empty/);
   await assert.rejects(passwordOf('password-file: p', 'a\nb'), /more than one line/);
   await assert.rejects(passwordOf('password-file: p', 'é'.repeat(37)), /longer than 72 bytes/);
+});
+
+test('NULL is a name, and still an empty list or mapping', () => {
+  const file = parseAccessFile('{roles: {NULL: NULL}, users: {Null: {roles: [NULL]}, u: Null}}');
+  assert.deepEqual(plan(file), [
+    'role add "NULL"',
+    'user add "Null" --no-password',
+    'user grant-role "Null" "NULL"',
+    'user add u --no-password',
+  ]);
+});
+
+test('a wildcard, a variable or curly quotes are taken literally, with a warning', () => {
+  const parsed = (field, text) =>
+    parseAccessFile(`roles:\n  r:\n    - type: read\n      ${field}: ${text}`);
+  const variables = ['{APP_PREFIX}', '(app)', 'APP'].map((rest) => `$${rest}`);
+  for (const [texts, message] of [
+    [['/app/*', '/app/*/config'], /has a "\*"/],
+    [[...variables, '/{{ app }}/', '/%APP%/', '/%DB_NAME%/'], /has a variable/],
+    [['“/app/”', '‘/app/’', '„/app/', '/app/”'], /has curly quotes/],
+    [['/app/', '/a%C3%A9', '/5$', '/it’s/', '/{a}/'], undefined],
+  ]) {
+    for (const text of texts) {
+      for (const field of ['key', 'prefix', 'from']) {
+        const { roles, warnings } = parsed(field, text);
+        assert.equal(roles.get('r')[0].key, Buffer.from(text).toString('latin1'));
+        assert.deepEqual(
+          warnings.map(({ line }) => line),
+          message ? [4] : [],
+          text,
+        );
+        if (message) assert.match(warnings[0].message, message);
+      }
+    }
+  }
+  assert.deepEqual(parsed('prefix', `{base64: ${btoa('/app/*')}}`).warnings, []);
+  const names = parseAccessFile('users:\n  “alice”:\n  "*.example.com":\n  $USER:');
+  assert.deepEqual(
+    names.warnings.map(({ line }) => line),
+    [2, 4],
+  );
+  const aliased = parseAccessFile('roles:\n  r: &all [{type: read, key: a*}]\n  s: *all');
+  assert.equal(aliased.warnings.length, 1);
+});
+
+test('the advice for a user without a password suits root and administrators', async () => {
+  const authenticate = () => Promise.reject(new EtcdError(Errors.noPasswordUser));
+  const users = new Map(Object.entries({ root: ['root'], ci: ['root'], u: [] }));
+  const state = { cluster: clusterAccessOf(new Map(), users), file: parseAccessFile('users: {}') };
+  for (const [name, advice] of [
+    ['u', /user delete" and apply the file again$/],
+    ['ci', /again as another user with the root role$/],
+    ['root', /add one; remove its password field/],
+  ]) {
+    const passwords = new Map([[name, 'x']]);
+    const check = findNewPasswords({ rpc: { auth: { authenticate } } }, state, passwords);
+    await assert.rejects(check, advice);
+  }
 });

@@ -8,6 +8,7 @@ import { quote } from '../../../base/quote.js';
 import { type KeyRange, OPEN_END, prefixRange } from '../../keys/key-range.js';
 import { parseSize, SIZE_EXAMPLES } from '../size-text.js';
 import { byRange, type Grant, LOWEST_KEY, TYPE_NAMES } from './grants.js';
+import { keyPitfall, namePitfall } from './literal-text.js';
 import {
   type AccessFile,
   FileError,
@@ -21,7 +22,7 @@ import {
 import { parseYamlValue, type YamlValue } from './yaml-value.js';
 
 type Fields = Partial<Record<string, YamlValue>>;
-type Definitions = Omit<AccessFile, 'users'>;
+type Definitions = Pick<AccessFile, 'roles' | 'tenants'>;
 
 /** Throws a FileError. */
 export function parseAccessFile(text: string): AccessFile {
@@ -34,7 +35,7 @@ export function parseAccessFile(text: string): AccessFile {
   const users = parseSection(sections.users, 'user', (value, name) =>
     parseUser(value, name, { roles, tenants }),
   );
-  return { roles, tenants, users };
+  return { roles, tenants, users, warnings: document.warnings };
 }
 
 function parseSection<Entry>(
@@ -46,6 +47,8 @@ function parseSection<Entry>(
   for (const [name, value] of section?.entries(noun) ?? []) {
     if (name === '' || utf8(name).length > BUCKET_KEY_BYTES_MAX)
       throw new FileError(value.line, `a ${noun} name needs 1 to ${BUCKET_KEY_BYTES_MAX} bytes`);
+    const pitfall = namePitfall(name);
+    if (pitfall !== undefined) value.warn(pitfall);
     entries.set(name, parse(value, name));
   }
   return entries;
@@ -81,7 +84,11 @@ function parseRange(permission: YamlValue, { key, prefix, from, to }: Fields): K
 }
 
 function parseKey(value: YamlValue): string {
-  if (!value.isMapping && !value.isBinary) return latin1(utf8(value.text()));
+  if (!value.isMapping && !value.isBinary) {
+    const pitfall = keyPitfall(value.text());
+    if (pitfall !== undefined) value.warn(pitfall);
+    return latin1(utf8(value.text()));
+  }
   const encoded = value.isMapping ? value.fields(['base64']).base64 : value;
   const bytes = encoded && decodeBase64(encoded.text().replace(/\s/g, ''), 'standard');
   if (!bytes?.length) throw value.error('must have at least one byte in valid base64');

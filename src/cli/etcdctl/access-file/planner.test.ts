@@ -6,6 +6,7 @@ import { Access, EVERYTHING } from './grants.js';
 import { parseAccessFile } from './parser.js';
 import { planAccess } from './planner.js';
 import { stepText } from './step-text.js';
+import { temporaryRoleName } from './temporary-roles.js';
 
 function clusterOf(text, status = 'active') {
   const { roles, tenants, users } = parseAccessFile(`{${text}}`);
@@ -25,7 +26,9 @@ function plan(before, after, { passwords = [], ...options } = {}) {
   const file = parseAccessFile(`{${after}}`);
   const input = { cluster, file, prunes: false, caller: 'root', newPasswords: new Set(passwords) };
   return planAccess({ ...input, ...options }).map((step) =>
-    stepText(step).replace(/__auth-apply\/[0-9a-f]{16}\b/, 'TEMP'),
+    stepText(step)
+      .replace(/__auth-apply\/[0-9a-f]{16}\b/, 'TEMP')
+      .replace(/TEMP\/\w+/, 'TEMP/ROLE'),
   );
 }
 
@@ -210,4 +213,47 @@ test('a temporary role has only ranges that can be granted', () => {
     { key: '\0', rangeEnd: 'b', rights: 1 },
   ]);
   assert.equal(legacy.intersect(legacy)[0].key, '\0');
+});
+
+/** A run that narrows the role r has stopped after it revoked its permission. */
+function interruptedCluster(replacedRole, users = ['u']) {
+  const cluster = clusterOf(`roles: {r: [], s: [${B}]}, users: {u: {roles: [r, s]}, v: {}}`);
+  const grants = parseAccessFile(`{${withRole(A)}}`).roles.get('r');
+  const role = temporaryRoleName(grants, replacedRole);
+  cluster.roles.set(role, grants);
+  for (const user of users) cluster.users.get(user).roles.push(role);
+  return cluster;
+}
+
+test('a temporary role stays with a user that the file does not name', () => {
+  assert.deepEqual(plan(interruptedCluster(), `roles: {s: [${B}]}, users: {v: {}}`), []);
+  assert.deepEqual(plan(interruptedCluster(undefined, ['u', 'v']), 'users: {v: {}}'), [
+    'user revoke-role v TEMP',
+  ]);
+  const both = interruptedCluster(undefined, ['u', 'v']);
+  assert.deepEqual(plan(both, `roles: {t: [${A}]}, users: {v: {roles: [t]}}`).slice(-2), [
+    'user grant-role v t',
+    'user revoke-role v TEMP',
+  ]);
+  assert.deepEqual(plan(interruptedCluster(undefined, []), 'users: {}'), ['role delete TEMP']);
+  assert.ok(plan(interruptedCluster(), 'users: {}', { prunes: true }).includes('role delete TEMP'));
+});
+
+test('a temporary role that replaces one role ends with a file that defines that role', () => {
+  assert.deepEqual(plan(interruptedCluster('r'), 'roles: {s: []}'), [
+    `role revoke-permission s ${B}`,
+  ]);
+  const end = ['user revoke-role u TEMP/ROLE', 'role delete TEMP/ROLE'];
+  assert.deepEqual(plan(interruptedCluster('r'), 'roles: {r: []}'), end);
+});
+
+test("a user outside the file relies on root, but not on another file's role", () => {
+  const [wide, point] = ['{type: readwrite, prefix: a}', '{type: read, key: a}'];
+  const planFor = (roles) =>
+    plan(
+      `roles: {r: [${point}, ${wide}], s: [${A}]}, users: {u: {roles: [${roles}]}}`,
+      `roles: {r: [${point}, ${A}]}`,
+    );
+  assert.ok(planFor('r, s').includes('user grant-role u TEMP/ROLE'));
+  assert.equal(planFor('r, root').length, 2);
 });

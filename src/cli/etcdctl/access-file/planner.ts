@@ -12,13 +12,11 @@
 //
 // A plan from any intermediate state stays within the same bounds, so a run needs no journal.
 
-import { createHash } from 'node:crypto';
 import { Access, byRange, EVERYTHING, type Grant, rangeId } from './grants.js';
-import { ROOT, type Roles, type Step, TEMPORARY_PREFIX } from './model.js';
+import { ROOT, type Roles, type Step } from './model.js';
 import { mayBeCaller, type PlanInput, type Target, targetOf } from './target.js';
+import { temporaryRoleName } from './temporary-roles.js';
 import { membershipSteps, tenantDefinitions } from './tenant-steps.js';
-
-const DIGEST_DIGITS = 16;
 
 /** Throws a FileError if the file cannot be applied. */
 export function planAccess(input: PlanInput): Step[] {
@@ -32,8 +30,8 @@ class Planner {
   /** The state after `steps`: each role's grants by range, and each user's roles. */
   private readonly roles = new Map<string, Map<string, Grant>>();
   private readonly users = new Map<string, Set<string>>();
-  /** By user. */
-  private readonly temporaryRoles = new Map<string, string>();
+  /** Those of this run, each with its users. */
+  private readonly temporaryRoles = new Map<string, Set<string>>();
   private readonly ceilings = new Map<string, Access>();
 
   constructor(input: PlanInput) {
@@ -57,8 +55,7 @@ class Planner {
     this.append(tenantDefinitions(input));
     this.grantRemainder();
     this.append(gains);
-    for (const role of new Set(this.temporaryRoles.values()))
-      this.steps.push({ action: 'role delete', role });
+    this.removeTemporaryRoles();
     // This ends the caller's token. It can wait, because the caller has all access in both states.
     this.setPasswords((user) => mayBeCaller(input, user));
     return this.steps;
@@ -105,34 +102,52 @@ class Planner {
       [...current.keys()].map((role) => [role, [...this.survivors(role).values()]]),
     );
     for (const [user, held] of this.usersOutsideTenants()) {
-      const wanted = this.wantedRoles(user);
+      const isOwn = (role: string): boolean => !this.isOfOtherFile(user, role);
+      const wanted = this.wantedRoles(user).filter(isOwn);
       const kept = wanted.filter((role) => held.has(role));
-      const needed = new Access(grantsOf(current, [...held])).intersect(
-        new Access(grantsOf(this.target.roles, wanted)),
-      );
-      if (!new Access(grantsOf(surviving, kept)).includes(needed))
-        this.grantTemporaryRole(user, needed);
+      const present = new Access(grantsOf(current, [...held].filter(isOwn)));
+      const lasting = new Access(grantsOf(surviving, kept));
+      const isNamed = this.input.file.users.has(user);
+      for (const roles of isNamed ? [wanted] : wanted.map((role) => [role])) {
+        const needed = present.intersect(new Access(grantsOf(this.target.roles, roles)));
+        if (lasting.includes(needed)) continue;
+        const role = temporaryRoleName(needed, isNamed ? undefined : roles[0]);
+        this.grantTemporaryRole(user, role, needed);
+      }
     }
   }
 
-  /** The name follows from the grants, so users share the role, and a later run continues with it. */
-  private grantTemporaryRole(user: string, grants: readonly Grant[]): void {
-    const digest = createHash('sha256').update(JSON.stringify(grants)).digest('hex');
-    const role = TEMPORARY_PREFIX + digest.slice(0, DIGEST_DIGITS);
+  /** Another file's run may narrow such a role while this run is interrupted, so nothing relies on it. */
+  private isOfOtherFile(user: string, role: string): boolean {
+    return (
+      role !== ROOT && !this.input.file.roles.has(role) && this.wantedRoles(user).includes(role)
+    );
+  }
+
+  private grantTemporaryRole(user: string, role: string, grants: readonly Grant[]): void {
     this.addRole(role);
     for (const grant of this.additions(role, grants)) this.grantPermission(role, grant);
     this.grantRole(user, role);
-    this.temporaryRoles.set(user, role);
+    this.temporaryRoles.set(role, (this.temporaryRoles.get(role) ?? new Set<string>()).add(user));
+  }
+
+  /** A role stays while users of another file have it too. */
+  private removeTemporaryRoles(): void {
+    for (const [role, users] of this.temporaryRoles) {
+      if (!this.target.roles.has(role)) this.steps.push({ action: 'role delete', role });
+      else for (const user of users) this.steps.push({ action: 'user revoke-role', user, role });
+    }
   }
 
   private revokeRoles(): void {
     for (const [user, held] of this.users) {
-      const kept = new Set([...this.wantedRoles(user), this.temporaryRoles.get(user)]);
+      const wanted = new Set(this.wantedRoles(user));
       for (const role of held) {
-        if (!kept.has(role)) this.steps.push({ action: 'user revoke-role', user, role });
+        if (!wanted.has(role) && !this.temporaryRoles.get(role)?.has(user))
+          this.steps.push({ action: 'user revoke-role', user, role });
       }
     }
-    const kept = new Set([...this.target.roles.keys(), ...this.temporaryRoles.values()]);
+    const kept = new Set([...this.target.roles.keys(), ...this.temporaryRoles.keys()]);
     for (const role of this.roles.keys()) {
       if (!kept.has(role)) this.steps.push({ action: 'role delete', role });
     }

@@ -12,6 +12,7 @@ import {
   type Roles,
   TEMPORARY_PREFIX,
 } from './model.js';
+import { foreignTemporaryRoles } from './temporary-roles.js';
 
 export interface PlanInput {
   readonly cluster: ClusterAccess;
@@ -47,8 +48,11 @@ export function isAdministrator(user: RoleHolder | undefined): boolean {
 }
 
 function targetRoles({ cluster, file, prunes }: PlanInput): Roles {
-  const kept = [...cluster.roles].filter(
-    ([name]) => !name.startsWith(TEMPORARY_PREFIX) && (!prunes || isReservedRole(name)),
+  const foreign = foreignTemporaryRoles(cluster, file);
+  const kept = [...cluster.roles].filter(([name]) =>
+    name.startsWith(TEMPORARY_PREFIX)
+      ? !prunes && foreign.has(name)
+      : !prunes || isReservedRole(name),
   );
   const roles = new Map([...kept, ...file.roles]);
   // As `auth enable` does, create the role when root gets it.

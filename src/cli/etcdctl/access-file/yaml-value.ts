@@ -14,16 +14,19 @@ import {
 } from 'yaml';
 import { quote } from '../../../base/quote.js';
 import { nearestName } from '../../command/edit-distance.js';
-import { FileError } from './model.js';
+import { FileError, type FileWarning } from './model.js';
 
 /** Aliases can make a small file describe any number of values. */
 const VALUES_MAX = 2_000_000;
 const BINARY_TAG = 'tag:yaml.org,2002:binary';
+const NULL_TAG = 'tag:yaml.org,2002:null';
 const KNOWN_TAG = /^tag:yaml\.org,2002:(str|int|bool|null|binary|map|seq)$/;
 
 interface Source {
   readonly lines: LineCounter;
   readonly aliases: Map<unknown, unknown>;
+  /** By line and message, because aliases repeat a value. */
+  readonly warnings: Map<string, FileWarning>;
   valueCount: number;
 }
 
@@ -51,7 +54,8 @@ export function parseYamlValue(text: string): YamlValue {
       else if (node.anchor) anchors.set(node.anchor, node);
     },
   });
-  return new YamlValue({ lines, aliases, valueCount: 0 }, document.contents, 'the file', 1);
+  const source: Source = { lines, aliases, warnings: new Map(), valueCount: 0 };
+  return new YamlValue(source, document.contents, 'the file', 1);
 }
 
 function syntaxMessage({ code, message }: YAMLError, lineText: string): string {
@@ -83,10 +87,24 @@ export class YamlValue {
       throw new FileError(line, `the file has more than ${VALUES_MAX} values; split it`);
   }
 
+  /** In place of a list or a mapping, every spelling of null is an empty one. */
   get isNull(): boolean {
     const { node } = this;
     if (!isScalar(node)) return node === null;
     return node.type === 'PLAIN' && /^(|~|null)$/i.test(String(node.value));
+  }
+
+  /** In place of text, `NULL` and `!!str null` are text. A tag before nothing is not. */
+  private get isMissing(): boolean {
+    const { node } = this;
+    if (!this.isNull || !isScalar(node)) return this.isNull;
+    if (node.value === '' || node.tag === NULL_TAG) return true;
+    return node.tag === undefined && (node.value === 'null' || node.value === '~');
+  }
+
+  /** Those of the whole document so far. */
+  get warnings(): FileWarning[] {
+    return [...this.source.warnings.values()];
   }
 
   get isMapping(): boolean {
@@ -100,7 +118,7 @@ export class YamlValue {
   /** `""` and `"null"` need their quotes, because a template writes nothing or null for an unset variable. */
   text(): string {
     const { node } = this;
-    if (this.isNull) throw this.error('has no value');
+    if (this.isMissing) throw this.error('has no value');
     if (!isScalar(node)) throw this.error('must be a single value');
     const text = String(node.value);
     if (/\p{Surrogate}/u.test(text)) throw this.error('is not valid Unicode');
@@ -146,6 +164,12 @@ export class YamlValue {
 
   error(predicate: string): FileError {
     return new FileError(this.line, `${this.label} ${predicate}`);
+  }
+
+  warn(predicate: string): void {
+    const { line } = this;
+    const message = `${this.label} ${predicate}`;
+    this.source.warnings.set(`${line} ${message}`, { line, message });
   }
 
   private child(node: unknown, label: string): YamlValue {

@@ -11,21 +11,20 @@ import {
   type Reading,
   readCluster,
 } from '../../access-file/cluster-reader.js';
-import { executeStep } from '../../access-file/execution.js';
-import { type AccessFile, FileError, ROOT, type Step } from '../../access-file/model.js';
+import { type AccessFile, FileError, ROOT } from '../../access-file/model.js';
+import { type Plan, runPlan } from '../../access-file/plan-run.js';
 import { planAccess } from '../../access-file/planner.js';
 import { readAccessFile, readPasswords } from '../../access-file/sources.js';
 import { stepJson, stepText } from '../../access-file/step-text.js';
 import { isAdministrator, type PlanInput } from '../../access-file/target.js';
+import { foreignTemporaryRoles } from '../../access-file/temporary-roles.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
 import { requireTextOrJson } from '../text-output.js';
 import { claimedUser } from './caller-name.js';
 
-interface Run {
+interface Run extends Plan {
   readonly connection: Connection;
-  readonly passwords: ReadonlyMap<string, string>;
-  readonly steps: readonly Step[];
   readonly warnings: readonly string[];
 }
 
@@ -34,8 +33,7 @@ export async function applyAccess(call: Invocation): Promise<void> {
   const [path] = call.operands;
   const run = await prepare(call, path).catch((error: unknown) => {
     if (!(error instanceof FileError)) throw error;
-    const place = (path === '-' ? 'stdin' : path) + (error.line ? `:${error.line}` : '');
-    throw new Failure(ExitCode.error, `${place}: ${error.message}`);
+    throw new Failure(ExitCode.error, `${placeOf(path, error.line)}: ${error.message}`);
   });
   const { steps, warnings } = run;
   const differs = steps.length > 0;
@@ -47,6 +45,10 @@ export async function applyAccess(call: Invocation): Promise<void> {
   if (isJson) call.say(JSON.stringify({ differs, changed, steps: steps.map(stepJson), warnings }));
   else call.say(summaryOf(steps.length, changed));
   if (differs && !changed) throw new Failure(ExitCode.differs, '');
+}
+
+function placeOf(path: string, line: number | undefined): string {
+  return (path === '-' ? 'stdin' : path) + (line ? `:${line}` : '');
 }
 
 /** Makes every check, and changes nothing. */
@@ -63,10 +65,11 @@ async function prepare(call: Invocation, path: string): Promise<Run> {
   if (file.tenants.size > 0 || steps.some((step) => 'tenant' in step))
     await requireTenants(connection, file);
   const warnings = [
+    ...file.warnings.map(({ line, message }) => `${placeOf(path, line)}: ${message}`),
     ...(reading.isAuthEnabled ? [] : disabledAuthWarnings(input)),
-    ...(prunes ? pruneWarnings(input) : []),
+    ...(prunes ? pruneWarnings(input) : unfinishedRunWarnings(input)),
   ];
-  return { connection, passwords, steps, warnings };
+  return { connection, input, passwords, steps, warnings };
 }
 
 /** The reading needed the root role, so a name without it is not the one that the cluster sees. */
@@ -91,8 +94,9 @@ function disabledAuthWarnings({ cluster, file }: PlanInput): string[] {
     .filter(([name, { password }]) => password !== undefined && cluster.users.has(name))
     .map(([name]) => quote(name));
   if (unchecked.length > 0) {
+    // `user passwd` reports success for a user that was created without a password, and has no effect.
     warnings.push(
-      `passwords cannot be compared while authentication is disabled, so those of ${unchecked.join(', ')} stay as they are; to change one now, run "etcdctl user passwd"`,
+      `passwords cannot be compared while authentication is disabled, so those of ${unchecked.join(', ')} stay as they are; to set one now, delete its user with "etcdctl user delete" and apply the file again`,
     );
   }
   return warnings;
@@ -109,24 +113,40 @@ function pruneWarnings({ cluster, file, caller = ROOT }: PlanInput): string[] {
   return warnings;
 }
 
-/** Each step is safe only after all earlier ones, so the first error ends the run. */
-async function execute(call: Invocation, { connection, passwords, steps }: Run): Promise<void> {
+function unfinishedRunWarnings({ cluster, file }: PlanInput): string[] {
+  return [...foreignTemporaryRoles(cluster, file)].map(([role, users]) => {
+    const holders = users.map((name) => quote(name)).join(', ');
+    return `an "auth apply" of another file has not finished, so the temporary role ${role} of ${holders} stays; apply that file again`;
+  });
+}
+
+async function execute(call: Invocation, run: Run): Promise<void> {
+  const { steps } = run;
+  const positionOf = (index: number): string => `change ${index + 1} of ${steps.length}`;
   const progress = new Progress('applying');
-  try {
-    for (const [index, step] of steps.entries()) {
-      const position = `change ${index + 1} of ${steps.length}`;
-      progress.tell(position);
-      await executeStep(connection, step, passwords).catch((error: unknown) => {
-        if (!(error instanceof EtcdError)) throw error;
-        throw new Failure(
-          ExitCode.error,
-          `${position} (${stepText(step)}) failed: ${explain(error, call)}; run the command again to continue`,
-        );
-      });
-    }
-  } finally {
-    progress.end();
-  }
+  const outcome = await runPlan(run.connection, run, (index) =>
+    progress.tell(positionOf(index)),
+  ).finally(() => progress.end());
+  if (outcome.kind === 'applied') return;
+  const { doneCount } = outcome;
+  if (outcome.kind === 'overlapped')
+    throw new Failure(ExitCode.error, overlapMessage(doneCount, steps.length));
+  const action =
+    outcome.kind === 'step-failed'
+      ? `${positionOf(doneCount)} (${stepText(steps[doneCount])})`
+      : `the check for concurrent changes after ${doneCount} of ${steps.length} changes`;
+  throw new Failure(
+    ExitCode.error,
+    `${action} failed: ${explain(outcome.error, call)}; run the command again to continue`,
+  );
+}
+
+function overlapMessage(doneCount: number, count: number): string {
+  const effect =
+    doneCount === 0
+      ? 'which has changed nothing'
+      : `which stopped after ${doneCount} of ${count} changes, so users may have too much or too little access`;
+  return `another client changed users or roles during this run, ${effect}; when that client has finished, apply the current file again`;
 }
 
 function summaryOf(count: number, isApplied: boolean): string {
