@@ -171,6 +171,11 @@ const CASES = {
       leases: '.leases tbody tr',
       'keys?in=/fleet/&key=/fleet/0000': '.facts',
       'changes?in=/fleet/': '.event',
+      overview: '.chart canvas',
+      traffic: '.chart canvas',
+      space: '.treemap a',
+      cluster: 'tbody tr',
+      access: '.chip',
     };
     const pages = [];
     for (const [place, selector] of Object.entries(places)) {

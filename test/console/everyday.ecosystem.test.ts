@@ -128,7 +128,7 @@ const CASES = {
     await page.read('.services tr', 'zone: eu-1a');
     assert.match(await page.read('.services tr', 'mail'), /1 instance/);
     await mail.close();
-    assert.match(await page.read('.services tr', '0 instances'), /^mail/);
+    assert.match(await page.read('.services tr', 'mail0 instances'), /^mail\s+0 instances/);
     await page.read('.services tr', '2,000 instances');
     await page.assertAccessible();
     await page.click('.services a', '/shop/cart');

@@ -30,6 +30,13 @@ const WITHOUT_UNUSED_CLASSES = {
     onResolve({ filter: /^\.\/counter\.js$/ }, ({ path, importer }) =>
       /keyspace.kv\.ts$/.test(importer) ? { path, namespace } : undefined,
     );
+    // Only the lookup of an error's `compactRevision` needs the resuming watcher. The console never shows it.
+    onResolve({ filter: /\/streams\/next-event\.js$/ }, ({ path, importer }) =>
+      /keyspace.reads\.ts$/.test(importer) ? { path, namespace: 'no-lookup' } : undefined,
+    );
+    onLoad({ filter: /^/, namespace: 'no-lookup' }, () => ({
+      contents: 'export const nextEvent = async () => undefined;',
+    }));
   },
 };
 

@@ -102,7 +102,7 @@ function KeyItem({ row, preview }: { row: KeyRow; preview: Preview | undefined }
     <li ref={node} style={{ '--depth': row.depth }}>
       <a href={link({ key, change: undefined })} data-row aria-current={isChosen || undefined}>
         <span class="key" title={keyText(key)}>
-          {keyText(row.name) || '(this key)'}
+          {row.name ? <KeyName name={key} offset={key.length - row.name.length} /> : '(this key)'}
         </span>
         <span class="value">{preview?.text}</span>
         <span class="size">{preview && sizeText(preview.sizeBytes)}</span>

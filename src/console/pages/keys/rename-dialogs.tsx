@@ -153,7 +153,7 @@ function plannedStatus({ targetRevision, isLeased }: PlannedKey): [Tone, string]
 
 function leaseWarning({ session }: App, { isCopy }: RenamePlan, leased: number): string {
   if (isCopy)
-    return "A duplicate gets no lease, so it never expires. That of a lock would stay locked, and that of a service's instance would stay listed.";
+    return 'A duplicate gets no lease, so it never expires. A duplicated lock stays locked, and a duplicated service instance stays listed.';
   // A tenant's users may write all of its keys.
   const mayDenyRenewals = session.authEnabled && !session.tenant;
   return [

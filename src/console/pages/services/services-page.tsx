@@ -22,7 +22,7 @@ interface Directory {
 const PAGE_SERVICES = 250;
 const INSTANCES_POLL_MS = 2000;
 const SEARCH_POLL_MS = { complete: 5000, partial: 30_000 };
-const LABELS_SHOWN = 4;
+const LABELS_SHOWN = 3;
 
 export function ServicesPage(): VNode {
   const { store, place, go, link } = useApp();
@@ -112,7 +112,7 @@ function ServiceTable({ services }: { services: readonly Service[] }): VNode {
         {countOf(services.length, 'service')}, {countOf(total, 'instance')}
         {down > 0 && <b class="complaint"> · {countOf(down, 'service')} without an instance</b>}
       </p>
-      <Table columns={['Service', 'Instances', 'Address', 'Labels']} isStacked>
+      <Table columns={['Service', 'Instances', 'Address', 'Labels']}>
         {page.items.map((service) => (
           <ServiceRow key={service.prefix} service={service} />
         ))}
