@@ -133,6 +133,7 @@ test('an error names its line, and shows no password', async () => {
     ['tenants:\n  t: {max-bytes: 1.5G}', 2, /must be a size/],
     ['tenants:\n  t: {max-keys: -1}', 2, /whole number/],
     [permission('type: read, prefix: '), 3, /"prefix" has no value/],
+    [permission('type: read, prefix'), 3, /"prefix" has no value/],
     [permission('type: read, prefix: ~'), 3, /"prefix" has no value/],
     [permission('type: read, prefix: !!str '), 3, /"prefix" has no value/],
     [permission('type: read, prefix: !!null NULL'), 3, /"prefix" has no value/],

@@ -6,7 +6,7 @@ import { Access, EVERYTHING } from './grants.js';
 import { parseAccessFile } from './parser.js';
 import { planAccess } from './planner.js';
 import { stepText } from './step-text.js';
-import { temporaryRoleName } from './temporary-roles.js';
+import { foreignTemporaryRoles, temporaryRoleName } from './temporary-roles.js';
 
 function clusterOf(text, status = 'active') {
   const { roles, tenants, users } = parseAccessFile(`{${text}}`);
@@ -231,6 +231,8 @@ test('a temporary role stays with a user that the file does not name', () => {
     'user revoke-role v TEMP',
   ]);
   const both = interruptedCluster(undefined, ['u', 'v']);
+  const holders = foreignTemporaryRoles(both, parseAccessFile('users: {}'));
+  assert.deepEqual([...holders.values()], [['u', 'v']]);
   assert.deepEqual(plan(both, `roles: {t: [${A}]}, users: {v: {roles: [t]}}`).slice(-2), [
     'user grant-role v t',
     'user revoke-role v TEMP',
@@ -256,4 +258,14 @@ test("a user outside the file relies on root, but not on another file's role", (
     );
   assert.ok(planFor('r, s').includes('user grant-role u TEMP/ROLE'));
   assert.equal(planFor('r, root').length, 2);
+});
+
+test('a user in the file gets one temporary role, and another user one for each role', () => {
+  const role = (key, type) => `[{type: read, key: ${key}}, {type: ${type}, prefix: ${key}}]`;
+  const roles = (type) => `roles: {r: ${role('a', type)}, s: ${role('b', type)}}`;
+  const users = 'users: {u: {roles: [r, s]}}';
+  const grantsOf = (after) =>
+    plan(`${roles('readwrite')}, ${users}`, after).filter((step) => step.startsWith('user grant'));
+  assert.deepEqual(grantsOf(`${roles('read')}, ${users}`), ['user grant-role u TEMP']);
+  assert.deepEqual(grantsOf(roles('read')), Array(2).fill('user grant-role u TEMP/ROLE'));
 });
