@@ -376,10 +376,11 @@ test("pings: grpc-go's bandwidth probe waits for 32 KB of responses, another pin
   const world = new RpcWorld();
   const raw = world.raw().open();
   let streamId = -1;
+  let earlierAcks = 0;
   const acksAfter = (act) => {
     act();
     world.settle();
-    return raw.of(FrameType.ping).length;
+    return raw.of(FrameType.ping).length - earlierAcks;
   };
   const respond = (sizeBytes) => () => {
     streamId += 2;
@@ -388,6 +389,9 @@ test("pings: grpc-go's bandwidth probe waits for 32 KB of responses, another pin
   const probe = () => raw.frame(FrameType.ping, 0, 0, '\x02\x04\x10\x10\x09\x0e\x07\x07');
   const keepalive = () => raw.frame(FrameType.ping, 0, 0, '\0'.repeat(8));
   const wait = (ms) => () => world.time.advance(ms);
+  for (; earlierAcks < 10; earlierAcks++) {
+    assert.deepEqual([respond(5), probe, wait(5)].map(acksAfter), [0, 0, 1], 'a first probe');
+  }
   assert.deepEqual(
     [respond(5), probe, respond(5), wait(899), wait(1)].map(acksAfter),
     [0, 0, 0, 0, 1],
@@ -397,6 +401,8 @@ test("pings: grpc-go's bandwidth probe waits for 32 KB of responses, another pin
   assert.deepEqual([third, probe, third, third].map(acksAfter), [3, 3, 3, 4]);
   assert.deepEqual([third, third, probe, wait(5)].map(acksAfter), [4, 4, 4, 5], 'a large sample');
   assert.equal(acksAfter(wait(2000)), 5);
+  const later = [respond(5), probe, wait(899), wait(1)];
+  assert.deepEqual(later.map(acksAfter), [5, 5, 5, 6], 'each held probe has a timer');
 });
 
 test('pings: the acknowledgement does not wait while a response needs a larger window', () => {
