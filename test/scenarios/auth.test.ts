@@ -39,7 +39,7 @@ import { type Token, Caller } from './auth-world.js';
 import { startedCluster } from '../harness/virtual/cluster-on-virtual-time.js';
 import type { Call } from './grpc-of-member.js';
 import { healthyCluster, join, promote } from './member-changes.js';
-import { startedMember } from '../harness/virtual/member-on-virtual-time.js';
+import { MemberOnVirtualTime, startedMember } from '../harness/virtual/member-on-virtual-time.js';
 
 const WHOLE_WATCH = newWatchCreateRequest({ key: '\0', rangeEnd: '\0' });
 const OK = '0 ';
@@ -372,4 +372,24 @@ test('a login compares once, whatever becomes of other users', () => {
   member.runUntil(() => call.status() !== undefined);
   assert.equal(call.status()?.code, 0);
   assert.ok(member.time.monotonicUs() - begunUs < 120_000);
+});
+
+test('a start with authentication warms bcrypt up at the lowest cost, and another start does not', () => {
+  const first = startedMember({});
+  const costsOfRestart = () => {
+    const member = new MemberOnVirtualTime({}, first);
+    const host = member.host();
+    const costs: number[] = [];
+    const passwords = { ...host.passwords, hash: (_password, cost) => void costs.push(cost) };
+    member.host = () => ({ ...host, passwords });
+    member.start();
+    member.stop();
+    return costs;
+  };
+  first.stop();
+  assert.deepEqual(costsOfRestart(), []);
+  first.start();
+  new Caller(first).enable();
+  first.stop();
+  assert.deepEqual(costsOfRestart(), [4]);
 });
