@@ -14,7 +14,7 @@ import {
 } from '../wire/gen/etcdserverpb.js';
 import type { KeyId } from './index/key-index.js';
 import { KeyWalk, keyEndOf } from './index/key-walk.js';
-import type { RecordSource } from './range.js';
+import type { RecordSource } from './record-source.js';
 import { type Pending, Slice } from './work.js';
 
 /** Their pages must stay cached beside those of other requests. */

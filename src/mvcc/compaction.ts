@@ -21,7 +21,7 @@ import { describeMismatch } from './index-comparison.js';
 import { KeptChanges } from './kept-changes.js';
 import type { StoreMetrics } from './metrics.js';
 import type { Pins } from './pins.js';
-import type { RecordSource } from './range.js';
+import type { RecordSource } from './record-source.js';
 import { Slice } from './work.js';
 
 const VISITS_PER_RECORD = 8;

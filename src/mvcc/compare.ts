@@ -9,7 +9,8 @@ import { type Compare, CompareResult, CompareTarget } from '../wire/gen/etcdserv
 import { EMPTY_BYTES } from '../base/bytes.js';
 import type { KeyId } from './index/key-index.js';
 import { KeyWalk, keyEndOf, WALK_END, WALK_PAUSED } from './index/key-walk.js';
-import { compareBytes, type RecordSource, readRecord } from './range.js';
+import { compareBytes } from './range.js';
+import { type RecordSource, readRecord } from './record-source.js';
 import { type Slice, VISITS_PER_VALUE } from './work.js';
 
 /** One key's numbers, as far as a comparison may ask for them. */

@@ -15,7 +15,7 @@ import { fail } from '../base/assert.js';
 import { crc32c } from '../base/crc32c.js';
 import type { Revision } from '../base/units.js';
 import { TOMBSTONE_BYTES, writeRevision } from '../storage/revision-key.js';
-import type { RecordSource } from './range.js';
+import type { RecordSource } from './record-source.js';
 import type { Progress, Slice, Work } from './work.js';
 
 const BUCKET_NAME = new Uint8Array([0x6b, 0x65, 0x79]);

@@ -6,7 +6,7 @@
 import { fail } from '../base/assert.js';
 import type { Revision } from '../base/units.js';
 import type { KeyIndex } from './index/key-index.js';
-import { type RecordSource, readRecord } from './range.js';
+import { type RecordSource, readRecord } from './record-source.js';
 import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
 
 /** What a leaf page stores beside a record: its element header and revision key. */

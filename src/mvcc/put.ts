@@ -6,7 +6,7 @@ import type { Revision } from '../base/units.js';
 import type { PutRequest } from '../wire/gen/etcdserverpb.js';
 import type { PutResult } from './answers.js';
 import type { LeasePort } from './ports.js';
-import type { RecordSource } from './range.js';
+import type { RecordSource } from './record-source.js';
 import type { Writer } from './writer.js';
 
 /**

@@ -5,7 +5,7 @@ import { fail } from '../base/assert.js';
 import { latin1 } from '../base/bytes.js';
 import type { Revision } from '../base/units.js';
 import { isNamed } from './hash.js';
-import type { RecordSource } from './range.js';
+import type { RecordSource } from './record-source.js';
 import { type Progress, type Slice, VISITS_PER_VALUE, type Work } from './work.js';
 
 /** `isLive`: it is the key's current version at the revision of the scan. */

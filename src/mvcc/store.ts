@@ -46,14 +46,8 @@ import { countCalls } from './metrics.js';
 import type { LeasePort } from './ports.js';
 import { executePut, refusePut } from './put.js';
 import { type RangeMessages, type RangeReader, RangeStream } from './range-stream.js';
-import {
-  isInKeyOrder,
-  RangeWork,
-  type RecordSource,
-  rangeSingle,
-  readRecord,
-  TAG_KVS,
-} from './range.js';
+import { isInKeyOrder, RangeWork, rangeSingle, TAG_KVS } from './range.js';
+import { type RecordSource, readRecord } from './record-source.js';
 import { verifyChange } from './record-checks.js';
 import { Tail, type TailOptions, type TailPart } from './tail.js';
 import type { Restore } from './restore.js';

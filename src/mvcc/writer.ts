@@ -13,7 +13,7 @@ import { type HistoryObserver, type HistorySizes, historyBytesOf } from './histo
 import type { KeyId } from './index/key-index.js';
 import { encodeKeyValue, encodeTombstone } from './key-value.js';
 import type { StoreCalls } from './metrics.js';
-import { type RecordSource, readRecord } from './range.js';
+import { type RecordSource, readRecord } from './record-source.js';
 import { CHANGES_ON_HEAP_MAX } from '../base/limits.js';
 
 export class Writer implements StoreCalls {

@@ -1,0 +1,162 @@
+// Lists that read their records in file order, compared with lists that read them in key order.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { boltBackends } from '../../test/doubles/bolt-backends.js';
+import { MvccWorld } from '../../test/doubles/mvcc-world.js';
+import { SEED } from '../../test/harness/run-settings.js';
+import { fromLatin1 } from '../base/bytes.js';
+import { createPrng } from '../host/prng.js';
+import { newPutRequest, newRequestOp, newTxnRequest } from '../wire/gen/etcdserverpb.js';
+
+const COUNT = 1000;
+
+/** Its page cache has 256 KiB. `between` writes after each key. */
+function worldOf({ count = COUNT, sizeBytes = 1000, between = (_world) => undefined } = {}) {
+  const world = new MvccWorld(boltBackends(), { lookUs: 500 });
+  for (let i = 0; i < count; i++) {
+    world.put(`k${(i * 7919) % count}`, ''.padEnd(sizeBytes, `${i} `));
+    between(world);
+  }
+  world.commit();
+  world.restart();
+  return world;
+}
+
+/** Counts the backend's calls. `isCached` gets the counts so far. */
+function observe({ backend }, isCached = (_counts) => true) {
+  const counts = { lookups: 0, scans: 0, scanned: 0, fetched: 0, coldReads: 0 };
+  const prototype = Object.getPrototypeOf(backend);
+  backend.isFileCached = () => isCached(counts);
+  backend.getRevision = (main, sub, ...rest) => {
+    if (!isCached(counts) && !backend.isResident(main, sub)) counts.coldReads++;
+    counts.lookups++;
+    return prototype.getRevision.call(backend, main, sub, ...rest);
+  };
+  backend.scanRevisions = (from, end, visit, isOnePass) => {
+    counts.scans++;
+    const counted = (...record) => {
+      if (!isCached(counts)) counts.coldReads++;
+      counts.scanned++;
+      return visit(...record);
+    };
+    prototype.scanRevisions.call(backend, from, end, counted, isOnePass);
+  };
+  backend.prefetchRevisions = (mains, subs, count, ...rest) => {
+    counts.fetched += count;
+    prototype.prefetchRevisions.call(backend, mains, subs, count, ...rest);
+  };
+  return counts;
+}
+
+test('a first list scans nearby revisions, and the third reads nothing', () => {
+  const expected = worldOf().texts('k', 'l');
+  const world = worldOf();
+  const counts = observe(world);
+  const misses = world.backend.pageMisses();
+  assert.deepEqual(world.texts('k', 'l'), expected);
+  assert.ok(counts.lookups < 20 && counts.scanned <= COUNT, JSON.stringify(counts));
+  assert.ok(counts.scans > 1 && counts.scans < COUNT / 8, 'it runs in slices');
+  assert.ok(world.backend.pageMisses() - misses < 20, 'the page cache keeps its pages');
+  assert.equal(world.metrics.valueCacheBytes.value, 0);
+  for (let i = 0; i < 2; i++) assert.deepEqual(world.texts('k', 'l'), expected);
+  const before = { ...counts };
+  assert.deepEqual(world.texts('k', 'l'), expected);
+  assert.ok(counts.lookups + counts.scanned - before.lookups - before.scanned < 20);
+});
+
+test('a list looks up distant revisions, and stops scanning over large records of other keys', () => {
+  const distant = worldOf({
+    between: (world) => {
+      for (let i = 0; i < 3; i++) world.put('other');
+    },
+  });
+  const distantCounts = observe(distant);
+  assert.equal(distant.texts('k', 'l').length, COUNT);
+  assert.equal(distantCounts.scans, 0);
+
+  const large = 'x'.repeat(100_000);
+  const mixed = worldOf({ count: 200, between: (world) => world.put('other', large) });
+  const counts = observe(mixed);
+  assert.equal(mixed.texts('k', 'l').length, 200);
+  assert.ok(counts.scanned > 0 && counts.scanned < 20, JSON.stringify(counts));
+});
+
+test('a short list, and one that the value cache cannot keep, use the page cache', () => {
+  const world = worldOf();
+  const counts = observe(world);
+  assert.equal(world.texts('k', 'l', { limit: 63 }).length, 63);
+  world.store.source.values.close();
+  assert.equal(world.texts('k', 'l').length, COUNT);
+  assert.equal(counts.scans, 0);
+});
+
+test('a list reads nothing synchronously once the disk turns out to be cold', () => {
+  const expected = worldOf().texts('k', 'l');
+  for (const cachedReads of [0, 100]) {
+    const world = worldOf();
+    const counts = observe(world, ({ lookups, scanned }) => lookups + scanned < cachedReads);
+    assert.deepEqual(world.texts('k', 'l', { limit: 120 }), expected.slice(0, 120));
+    assert.ok(counts.fetched >= 20, JSON.stringify(counts));
+    if (cachedReads > 0) assert.equal(counts.coldReads, 0);
+    else assert.equal(counts.scans, 0);
+  }
+});
+
+test('a record of another key or size is reported as a mismatch', () => {
+  const damages = [
+    (record) => Uint8Array.from(record).fill(0x7a, 2, 3),
+    (record) => Uint8Array.of(...record, 0x30, 0),
+  ];
+  for (const damage of damages) {
+    const world = worldOf();
+    observe(world);
+    const { scanRevisions } = world.backend;
+    world.backend.scanRevisions = (from, end, visit) =>
+      scanRevisions(from, end, (main, sub, mark, record) => visit(main, sub, mark, damage(record)));
+    assert.throws(() => world.texts('k', 'l'), /record/);
+  }
+});
+
+test('lists keep their revision while keys are written, deleted and compacted', () => {
+  const random = createPrng(SEED);
+  const world = worldOf({ count: 9000, sizeBytes: 50 });
+  const counts = observe(world, () => random.below(50) > 0);
+  const model = new Map(world.texts('k', 'l').map((text) => text.split('=')));
+  const write = () => {
+    const keys = new Set(Array.from({ length: random.below(200) }, () => `k${random.below(9000)}`));
+    const success = [...keys].map((key) => {
+      model.set(key, ''.padEnd(random.below(50) === 0 ? 5000 : random.below(300), key));
+      return newRequestOp({
+        requestPut: newPutRequest({ key, value: fromLatin1(model.get(key)) }),
+      });
+    });
+    world.txn(newTxnRequest({ success }));
+    const deleted = `k${random.below(9000)}`;
+    model.delete(deleted);
+    return world.delete(deleted).revision;
+  };
+  let writes = 0;
+  for (let round = 0; round < 6; round++) {
+    if (round % 3 === 0) {
+      world.commit();
+      world.restart();
+      observe(world, () => random.below(50) > 0);
+      const { prefetchRevisions } = world.backend;
+      world.backend.prefetchRevisions = (mains, subs, count, done, options) => {
+        const writeAndContinue = () => {
+          writes++;
+          world.store.compact(write(), () => undefined);
+          done();
+        };
+        prefetchRevisions(mains, subs, count, writeAndContinue, options);
+      };
+    }
+    const expected = [...model].sort(([a], [b]) => (a < b ? -1 : 1));
+    assert.deepEqual(
+      world.texts('k', 'l'),
+      expected.map((pair) => pair.join('=')),
+    );
+  }
+  assert.ok(counts.scanned > 0 && writes > 10);
+});
