@@ -34,6 +34,11 @@ function threadsCpuMs(pid: number): Map<string, number> {
   return new Map(readdirSync(`/proc/${pid}/task`).map((thread) => [thread, cpuMsOf(thread)]));
 }
 
+/** For work of a few ticks. It omits threads that have ended, which neither server's do. */
+export function exactCpuMs(pid: number): number {
+  return [...threadsCpuMs(pid).values()].reduce((sum, ms) => sum + ms);
+}
+
 /**
  * Returns a function that gives the CPU time per request from now on. The serial time is what more
  * cores cannot share: the busiest thread of any member for etcd-ts, and the busiest process for Go etcd.

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/client/client.js';
 import { put, runTool } from '../load/benchmark-tool.js';
 import type { Figures } from '../load/figures-table.js';
-import { childrenCpuMs } from '../load/process-figures.js';
+import { childrenCpuMs, exactCpuMs } from '../load/process-figures.js';
 import { ServerProcess } from '../load/server-process.js';
 import {
   type Context,
@@ -101,10 +101,12 @@ export const FIRST_LIST: Scenario = {
     await member.timedStart();
     await sleep(SETTLE_MS);
     await using client = new Client({ endpoints: member.clientUrl, timeoutMs: 60_000 });
-    const beforeMs = member.cpuMs();
+    const beforeMs = exactCpuMs(member.pid);
     await client.kv.list({ prefix: '' });
     await sleep(SETTLE_MS);
-    return { 'First list of 5,000 values of 2 KB': { 'CPU, ms': member.cpuMs() - beforeMs } };
+    return {
+      'First list of 5,000 values of 2 KB': { 'CPU, ms': exactCpuMs(member.pid) - beforeMs },
+    };
   }),
 };
 
@@ -136,10 +138,10 @@ export const LOGIN: Scenario = {
     admin.close();
     const cpuPerLogin = async (names: readonly string[]): Promise<Figures> => {
       await using client = new Client(options);
-      const beforeMs = member.cpuMs();
+      const beforeMs = exactCpuMs(member.pid);
       for (const name of names) await client.rpc.auth.authenticate({ name, password: name });
       await sleep(SETTLE_MS);
-      return { 'CPU, ms': (member.cpuMs() - beforeMs) / names.length };
+      return { 'CPU, ms': (exactCpuMs(member.pid) - beforeMs) / names.length };
     };
     const firstLoginAfter = async (waitMs: number): Promise<Figures> => {
       await member.stop();

@@ -19,6 +19,7 @@ import {
   withMemory,
 } from './scenario.js';
 
+const CPU = 'CPU per request, µs';
 const SERIAL_CPU = 'serial CPU per request, µs';
 const PHASE_MS = 6000;
 const STEADY_UPDATES_PER_SECOND = 200;
@@ -45,7 +46,7 @@ export const ONE_CLIENT: Scenario = {
     const puts = { command: put(256), connections: 1, clients: 1, total: 3000 };
     const rows: Rows = {};
     const memory = await withMemory(cluster.members, async () => {
-      rows["One client's puts, fresh"] = pick(await run(cluster, context, puts), RATE);
+      rows["One client's puts, fresh"] = pick(await run(cluster, context, puts), RATE, CPU);
       rows["One client's puts, warm"] = pick(await warm(cluster, context, puts), RATE);
       return { 'peak RSS, MiB': largestMib(cluster.members, 'VmHWM') };
     });
@@ -67,7 +68,7 @@ export const LOCKS: Scenario = {
     const command = ['stm', '--stm-locker=lock-rpc'];
     const locks = { command, connections: 3, clients: 16, total: 500 };
     return {
-      'Contended lock, fresh': pick(await run(cluster, context, locks), RATE),
+      'Contended lock, fresh': pick(await run(cluster, context, locks), RATE, CPU),
       'Contended lock, warm': pick(await warm(cluster, context, locks), RATE),
     };
   }),
