@@ -1,0 +1,91 @@
+// The effect of each tiering flag on the V8 that runs this test.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+
+const MODULE = JSON.stringify(new URL('./v8-tuning.js', import.meta.url).href);
+const IS_MEASURED = /^(13|14)\.6\./.test(process.versions.v8);
+const SYNCHRONOUS = ['--allow-natives-syntax', '--no-concurrent-recompilation', '--no-use-osr'];
+
+/** Runs `script` after `optimizeSooner`, without the flag that contains `omitted`. */
+function outputOf(script, { omitted = 'none', nodeFlags = [], before = '' } = {}) {
+  const program = `
+    const v8 = require('node:v8');
+    const set = v8.setFlagsFromString;
+    const flags = [];
+    v8.setFlagsFromString = (flag) => flag.includes('${omitted}') || (flags.push(flag), set(flag));
+    require('node:module').syncBuiltinESMExports();
+    ${before}
+    import(${MODULE}).then(({ optimizeSooner }) => {
+      optimizeSooner();
+      ${script}
+    });`;
+  const options = { encoding: 'utf8', maxBuffer: 2 ** 26 };
+  const run = spawnSync(process.execPath, [...SYNCHRONOUS, ...nodeFlags, '-e', program], options);
+  assert.deepEqual([run.status, run.stderr], [0, '']);
+  return run.stdout;
+}
+
+const callsUntil = (tier) => `
+  function triple(x) { return x * 3; }
+  function hot(x) { let sum = 0; for (let i = 0; i < 2; i++) sum += triple(x); return sum + x; }
+  let calls = 0;
+  while (!%ActiveTierIs${tier}(hot) && calls < 100000) hot(++calls);
+  console.log(String(calls));`;
+
+test('the tiering flags print nothing, and are set only on measured versions of V8', () => {
+  const count = 'console.log(String(flags.length));';
+  assert.equal(outputOf(count), IS_MEASURED ? '6\n' : '0\n');
+  for (const versions of [
+    "{ v8: '14.7.1' }",
+    "{ v8: '13.6.1', bun: '1' }",
+    "{ v8: '13.6.1', deno: '2' }",
+  ]) {
+    const before = `Object.defineProperty(process, 'versions', { value: ${versions} });`;
+    assert.equal(outputOf(count, { before }), '0\n');
+  }
+});
+
+if (IS_MEASURED) {
+  const withAndWithout = (omitted, script) =>
+    [undefined, omitted].map((flag) => Number(outputOf(script, { omitted: flag })));
+
+  test('Maglev compiles a function after a third of the calls', () => {
+    const [calls, defaultCalls] = withAndWithout('count-for-maglev', callsUntil('Maglev'));
+    assert.ok(3 * calls < defaultCalls, `${calls} and ${defaultCalls}`);
+  });
+
+  test('a new shape of an argument postpones Maglev only briefly', () => {
+    const script = `
+      function hot(object) { return object.a + object.a + object.a; }
+      let calls = 0;
+      while (!%ActiveTierIsMaglev(hot) && calls < 100000) hot(++calls < 30 ? { a: 1 } : { b: 1, a: 1 });
+      console.log(String(calls));`;
+    const [calls, defaultCalls] = withAndWithout('after-ic-update', script);
+    assert.ok(3 * calls < defaultCalls, `${calls} and ${defaultCalls}`);
+  });
+
+  test('Turbofan compiles a function later, but does', () => {
+    const [calls, defaultCalls] = withAndWithout('count-for-turbofan', callsUntil('Turbofan'));
+    assert.ok(calls > 1.5 * defaultCalls && calls < 100_000, `${calls} and ${defaultCalls}`);
+  });
+
+  for (const [omitted, trace, line] of [
+    ['inlining', '--trace-maglev-inlining', /inlining .*triple/i],
+    ['peeling', '--trace-maglev-graph-building', /loop peeling/i],
+  ]) {
+    test(`Maglev does no ${omitted}`, () => {
+      const nodeFlags = [trace];
+      assert.doesNotMatch(outputOf(callsUntil('Maglev'), { nodeFlags }), line);
+      assert.match(outputOf(callsUntil('Maglev'), { nodeFlags, omitted }), line);
+    });
+  }
+
+  // The number of threads shows only in timing. V8 derives this tag from the flags that differ from their defaults.
+  test('the limit on Maglev threads changes the configuration of V8', () => {
+    const script = 'console.log(String(v8.cachedDataVersionTag()));';
+    const [tag, defaultTag] = withAndWithout('max-threads', script);
+    assert.notEqual(tag, defaultTag);
+  });
+}
