@@ -14,6 +14,7 @@ import {
   encodeAuthEnableRequest,
   encodeAuthRoleAddRequest,
   encodeAuthUserAddRequest,
+  encodeAuthUserChangePasswordRequest,
   encodeLeaseGrantRequest,
   encodeLeaseRevokeRequest,
   encodeLeaseTimeToLiveRequest,
@@ -383,6 +384,7 @@ test('a start with authentication warms bcrypt up at the lowest cost, and anothe
     const passwords = { ...host.passwords, hash: (_password, cost) => void costs.push(cost) };
     member.host = () => ({ ...host, passwords });
     member.start();
+    new Caller(member);
     member.stop();
     return costs;
   };
@@ -392,4 +394,31 @@ test('a start with authentication warms bcrypt up at the lowest cost, and anothe
   new Caller(first).enable();
   first.stop();
   assert.deepEqual(costsOfRestart(), [4]);
+});
+
+test('a change of a password is compared with the stored hash only for root', () => {
+  const member = new MemberOnVirtualTime();
+  const host = member.host();
+  const compared: string[] = [];
+  const compare = (password, hash, done) => {
+    compared.push(password);
+    host.passwords.compare(password, hash, done);
+  };
+  member.host = () => ({ ...host, passwords: { ...host.passwords, compare } });
+  member.start();
+  const caller = new Caller(member);
+  const root = caller.enable();
+  for (const name of ['alice', 'bob']) caller.addUser(name, root);
+  const alice = caller.login('alice');
+  const change = (password, token) => {
+    const request = encodeAuthUserChangePasswordRequest({
+      name: 'bob',
+      password,
+      hashedPassword: '',
+    });
+    return caller.ask('Auth/UserChangePassword', request, token);
+  };
+  compared.length = 0;
+  assert.deepEqual([change('guess', alice), change('new', root)], [DENIED, OK]);
+  assert.deepEqual(compared, ['new']);
 });
