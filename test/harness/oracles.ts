@@ -2,16 +2,17 @@
 // as ordinary Go modules, and small Go programs of our own beside them (interop/<folder>).
 //
 // Builds are cached under interop/bin and keyed by a hash of go.mod, go.sum and the sources, so a
-// second test file finds them ready. Test files run in parallel processes: a lock directory makes
+// second test file finds them ready. Test files run in parallel processes: a file lock makes
 // one of them build while the others wait. Where Go is missing a test is skipped;
 // under .ci/run it fails.
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { lockDescriptorNow } from '../../src/host/node/node-lock.js';
 import { requireTool } from './required-tools.js';
 
 export interface Oracles {
@@ -28,8 +29,6 @@ const BIN = join(INTEROP, 'bin');
 
 /** The largest build, kube-apiserver, takes eleven minutes of CPU time. */
 const BUILD_TIMEOUT_MS = 1_800_000;
-/** A lock older than any build was left by a killed process. */
-const LOCK_STALE_MS = BUILD_TIMEOUT_MS;
 const LOCK_POLL_MS = 250;
 
 /** What Go makes a program of. */
@@ -168,28 +167,13 @@ function keyOf({ goPackage, module = '', command = [] }: GoSource): string {
   return hash.digest('hex');
 }
 
-/** mkdir is atomic, so the folder is the lock; returns its release. */
+/** The kernel releases the lock when its process ends, however that happens. Returns its release. */
 function lockBuilds(): () => void {
-  const lock = join(BIN, '.building');
+  const path = join(BIN, '.build-lock');
+  const fd = openSync(path, 'w');
   const sleeper = new Int32Array(new SharedArrayBuffer(4));
-  for (;;) {
-    try {
-      mkdirSync(lock);
-      return () => rmSync(lock, { recursive: true, force: true });
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-      if (isStale(lock)) rmSync(lock, { recursive: true, force: true });
-      Atomics.wait(sleeper, 0, 0, LOCK_POLL_MS);
-    }
-  }
-}
-
-function isStale(lock: string): boolean {
-  try {
-    return Date.now() - statSync(lock).mtimeMs > LOCK_STALE_MS;
-  } catch {
-    return false; // released between our mkdir and this look
-  }
+  while (lockDescriptorNow(fd, path) === 'busy') Atomics.wait(sleeper, 0, 0, LOCK_POLL_MS);
+  return () => closeSync(fd);
 }
 
 function rootAbove(folder: string): string {
