@@ -321,7 +321,8 @@ test('range: values are fetched ahead as many as stay in the cache together', ()
 
 test('range: values that the kernel has cached are not fetched ahead', () => {
   const w = world({ lookUs: 1000 });
-  for (let i = 0; i < 300; i++) ok(w.put(`k${i}`, 'v'));
+  // Distant revisions, so that each value is a read of its own.
+  for (let i = 0; i < 1200; i++) ok(w.put(i % 4 === 0 ? `k${i}` : 'other', 'v'));
   const before = w.backend.pageMisses();
   w.backend.isFileCached = () => w.backend.pageMisses() < before + 200;
   ok(w.range('k', 'l'));
