@@ -8,12 +8,13 @@ import { SEED } from '../../test/harness/run-settings.js';
 import { fromLatin1 } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
 import { newPutRequest, newRequestOp, newTxnRequest } from '../wire/gen/etcdserverpb.js';
+import { decodeKeyValue, encodeKeyValue } from '../wire/gen/mvccpb.js';
 
 const COUNT = 1000;
 
 /** Its page cache has 256 KiB. `between` writes after each key. */
-function worldOf({ count = COUNT, sizeBytes = 1000, between = (_world) => undefined } = {}) {
-  const world = new MvccWorld(boltBackends(), { lookUs: 500 });
+function worldOf({ count = COUNT, sizeBytes = 1000, lookUs = 500, between = () => {} } = {}) {
+  const world = new MvccWorld(boltBackends(), { lookUs });
   for (let i = 0; i < count; i++) {
     world.put(`k${(i * 7919) % count}`, ''.padEnd(sizeBytes, `${i} `));
     between(world);
@@ -82,6 +83,34 @@ test('a list looks up distant revisions, and stops scanning over large records o
   assert.ok(counts.scanned > 0 && counts.scanned < 20, JSON.stringify(counts));
 });
 
+test('one scan reads the keys of large transactions, and passes over small records of others', () => {
+  const world = new MvccWorld(boltBackends());
+  const value = new Uint8Array(1000);
+  for (let txn = 0; txn < 10; txn++) {
+    const success = Array.from({ length: 120 }, (_, i) => {
+      const key = i % 6 === 0 ? `other${i}` : `k${((120 * txn + i) * 7919) % 1200}`;
+      return newRequestOp({ requestPut: newPutRequest({ key, value }) });
+    });
+    world.txn(newTxnRequest({ success }));
+  }
+  world.commit();
+  world.restart();
+  const counts = observe(world);
+  assert.equal(world.texts('k', 'l').length, 1000);
+  assert.ok(counts.scans === 1 && counts.lookups < 20, JSON.stringify(counts));
+});
+
+test('a scan ends where the revisions become distant', () => {
+  let written = 0;
+  const between = (world) => {
+    if (++written === COUNT / 2) for (let i = 0; i < 500; i++) world.put('other');
+  };
+  const world = worldOf({ lookUs: 0, between });
+  const counts = observe(world);
+  assert.equal(world.texts('k', 'l').length, COUNT);
+  assert.ok(counts.scans === 2 && counts.scanned <= COUNT, JSON.stringify(counts));
+});
+
 test('a short list, and one that the value cache cannot keep, use the page cache', () => {
   const world = worldOf();
   const counts = observe(world);
@@ -94,7 +123,7 @@ test('a short list, and one that the value cache cannot keep, use the page cache
 test('a list reads nothing synchronously once the disk turns out to be cold', () => {
   const expected = worldOf().texts('k', 'l');
   for (const cachedReads of [0, 100]) {
-    const world = worldOf();
+    const world = worldOf({ lookUs: 0 });
     const counts = observe(world, ({ lookups, scanned }) => lookups + scanned < cachedReads);
     assert.deepEqual(world.texts('k', 'l', { limit: 120 }), expected.slice(0, 120));
     assert.ok(counts.fetched >= 20, JSON.stringify(counts));
@@ -103,20 +132,39 @@ test('a list reads nothing synchronously once the disk turns out to be cold', ()
   }
 });
 
-test('a record of another key or size is reported as a mismatch', () => {
-  const damages = [
-    (record) => Uint8Array.from(record).fill(0x7a, 2, 3),
-    (record) => Uint8Array.of(...record, 0x30, 0),
-  ];
-  for (const damage of damages) {
+const withOtherKey = (record) => Uint8Array.from(record).fill(0x7a, 2, 3);
+const withOtherSize = (record) => Uint8Array.of(...record, 0x30, 0);
+const withOtherRevision = (record) => {
+  const kv = decodeKeyValue(record);
+  return encodeKeyValue({ ...kv, modRevision: kv.modRevision ^ 1 });
+};
+
+for (const [title, damage, prepare] of [
+  ['of another key', withOtherKey],
+  ['of another size', withOtherSize],
+  ['of another size, after its key has changed', withOtherSize, (world, key) => world.put(key)],
+  [
+    'of another revision, while the index is unverified',
+    withOtherRevision,
+    (world) => {
+      world.store.source.isUnverified = true;
+    },
+  ],
+]) {
+  test(`a record ${title} is reported as a mismatch`, () => {
     const world = worldOf();
     observe(world);
     const { scanRevisions } = world.backend;
     world.backend.scanRevisions = (from, end, visit) =>
-      scanRevisions(from, end, (main, sub, mark, record) => visit(main, sub, mark, damage(record)));
-    assert.throws(() => world.texts('k', 'l'), /record/);
-  }
-});
+      scanRevisions(from, end, (main, sub, isTombstone, record) => {
+        if (main !== 500) return visit(main, sub, isTombstone, record);
+        const damaged = damage(record);
+        prepare?.(world, decodeKeyValue(record).key);
+        return visit(main, sub, isTombstone, damaged);
+      });
+    assert.throws(() => world.texts('k', 'l'), /revision 500/);
+  });
+}
 
 test('lists keep their revision while keys are written, deleted and compacted', () => {
   const random = createPrng(SEED);
