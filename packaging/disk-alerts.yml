@@ -11,7 +11,7 @@ groups:
         annotations:
           summary: The files of etcd member {{ $labels.instance }} have not been checked recently.
           description: Search its log for "failed to scrub", and check whether it keeps restarting.
-          runbook: docs/reference/DATA_INTEGRITY.md#the-scrub
+          runbook: docs/operating/DISK_DAMAGE.md#the-scrub
       - alert: EtcdDiskRepaired
         expr: etcd_disk_repairs > 0
         labels:
@@ -19,7 +19,7 @@ groups:
         annotations:
           summary: The etcd member {{ $labels.instance }} has replaced damaged files.
           description: Check its disk, then move member/damaged-* out of its data directory.
-          runbook: docs/reference/DATA_INTEGRITY.md#automatic-repair
+          runbook: docs/operating/DISK_DAMAGE.md#automatic-repair
       - alert: EtcdReclaimHindered
         expr: etcd_server_reclaim_obstacle > 0
         for: 5m
@@ -46,4 +46,4 @@ groups:
         annotations:
           summary: The {{ $labels.part }} of etcd member {{ $labels.instance }} hangs or cannot keep up.
           description: Check its disk. The cluster may not survive the failure of another member.
-          runbook: docs/reference/FAILOVER_REFERENCE.md#a-hung-disk
+          runbook: docs/operating/FAILOVER.md#a-hung-disk

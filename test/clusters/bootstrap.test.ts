@@ -89,8 +89,8 @@ test('`npm run cluster`: three founders serve; a signal ends them all', async (t
   assert.doesNotMatch(output, /"level"/);
 });
 
-test('the three commands of docs/reference/MEMBERSHIP.md work as typed', async (t) => {
-  const page = readFileSync(join(ROOT, 'docs', 'reference', 'MEMBERSHIP.md'), 'utf8');
+test('the three commands of docs/internals/MEMBERSHIP.md work as typed', async (t) => {
+  const page = readFileSync(join(ROOT, 'docs', 'internals', 'MEMBERSHIP.md'), 'utf8');
   let commands = /^```sh\n(CLUSTER=[\s\S]*?)^```/m.exec(page)?.[1] ?? assert.fail('no commands');
   const clients = ['2379', '22379', '32379'];
   const free = await Promise.all([...clients, ...clients].map(() => freePort()));

@@ -61,8 +61,8 @@ async function withoutQuorum(t: TestContext, browser: Browser): Promise<void> {
     await page.go('#overview');
     await page.click('.incident a', PROCEDURE);
     await assertShows(page, PROCEDURE);
-    await page.click('.manual article a', 'RESTORE.md');
-    await page.read('.manual article > p', 'docs/reference/RESTORE.md');
+    await page.click('.manual article a', 'Recovery in detail');
+    await page.read('.manual article > p', 'docs/internals/RESTORE.md');
   });
   await page.close(NETWORK_ERRORS);
 

@@ -8,11 +8,14 @@ import { test } from 'node:test';
 import { RECOVERY_PAGE } from '../../src/base/operator-advice.js';
 import { ROOT } from '../harness/oracles.js';
 import { MANUAL, pagesIn } from './pages.js';
+import { RELEASED_CITATIONS } from './released-citations.js';
 
 const PAGES = [
   ...MANUAL,
   ...['.', 'bench', 'test', 'test/e2e'].flatMap((folder) => pagesIn(folder)),
 ].map((name) => join(ROOT, name));
+
+const MOVED = MANUAL.filter((name) => proseOf(join(ROOT, name)).startsWith('# Moved: '));
 
 function proseOf(page: string): string {
   return readFileSync(page, 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
@@ -35,11 +38,15 @@ function resolves(page: string, link: string): boolean {
   return existsSync(target) && (anchor === undefined || anchorsOf(target).includes(anchor));
 }
 
+function linksOf(page: string): string[] {
+  return Array.from(proseOf(page).matchAll(/\]\(([^\s:)]+)\)/g), ([, link = '']) => link);
+}
+
 test('relative links resolve', () => {
   const broken = PAGES.flatMap((page) =>
-    [...proseOf(page).matchAll(/\]\(([^\s:)]+)\)/g)]
-      .filter(([, link = '']) => !resolves(page, link))
-      .map(([, link]) => `${relative(ROOT, page)}: ${link}`),
+    linksOf(page)
+      .filter((link) => !resolves(page, link))
+      .map((link) => `${relative(ROOT, page)}: ${link}`),
   );
   assert.deepEqual(broken, []);
 });
@@ -47,17 +54,14 @@ test('relative links resolve', () => {
 /** A path with an optional anchor, or `"Heading" in PATH`, as messages write it. */
 const NAMED_PAGE = /(?:"([^"\n]+)" in )?\b(docs\/[\w/]+\.md)(#[\w-]+)?/g;
 
-function linksIn(file: string): string[] {
-  const text = readFileSync(join(ROOT, file), 'utf8').replace(
-    /\$\{RECOVERY_PAGE\}/g,
-    RECOVERY_PAGE,
-  );
+function citedIn(source: string): string[] {
+  const text = source.replace(/\$\{RECOVERY_PAGE\}/g, RECOVERY_PAGE);
   return [...text.matchAll(NAMED_PAGE)].map(
     ([, heading, path, anchor = '']) => `${path}${heading ? `#${anchorOf(heading)}` : anchor}`,
   );
 }
 
-test('pages and headings that messages, packaging and schemas name exist', () => {
+function sourceCitations(): { file: string; link: string }[] {
   const files = ['src', 'packaging', 'proto', 'examples']
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) =>
@@ -67,7 +71,25 @@ test('pages and headings that messages, packaging and schemas name exist', () =>
     // These tests invent their pages.
     .filter((file) => !/^src.console.manual.*\.test\.ts$/.test(file))
     .filter((file) => statSync(join(ROOT, file)).isFile());
-  const named = files.flatMap((file) => linksIn(file).map((link) => ({ file, link })));
+  return files.flatMap((file) =>
+    citedIn(readFileSync(join(ROOT, file), 'utf8')).map((link) => ({ file, link })),
+  );
+}
+
+function pathOf(link: string): string {
+  return link.split('#')[0];
+}
+
+/** On a page that has moved, the cited section must link to the section of the same name. */
+function leadsToAnswer(link: string): boolean {
+  if (!resolves(join(ROOT, 'README.md'), link)) return false;
+  const [path, anchor] = link.split('#');
+  if (!MOVED.includes(path)) return true;
+  return linksOf(join(ROOT, path)).some((target) => target.endsWith(`.md#${anchor}`));
+}
+
+test('pages and headings that messages, packaging and schemas name exist', () => {
+  const named = sourceCitations();
   assert.ok(named.some(({ link }) => link.startsWith(`${RECOVERY_PAGE}#`)));
   assert.deepEqual(
     named.filter(({ link }) => !resolves(join(ROOT, 'README.md'), link)),
@@ -75,17 +97,27 @@ test('pages and headings that messages, packaging and schemas name exist', () =>
   );
 });
 
-test('pages and headings that messages of release 0.4.0 name exist', () => {
-  const links = [
-    'BACKUP.md#recover-from-a-rejected-base-snapshot',
-    'CERTIFICATES.md',
-    'CLUSTER.md#enable-peer-tls-without-downtime',
-    'DISASTER_RECOVERY.md',
-    'DISK_DAMAGE.md',
-    'FAILOVER.md',
-  ];
+test('the citations of every release lead to their answers', () => {
+  const links = RELEASED_CITATIONS.flatMap(citedIn);
+  assert.equal(links.length, RELEASED_CITATIONS.length);
   assert.deepEqual(
-    links.filter((link) => !resolves(join(ROOT, 'README.md'), `docs/operating/${link}`)),
+    links.filter((link) => !leadsToAnswer(link)),
+    [],
+  );
+});
+
+test('only earlier releases cite a page that has moved', () => {
+  const linked = PAGES.flatMap((page) =>
+    linksOf(page).map((link) => relative(ROOT, join(dirname(page), link))),
+  );
+  const paths = [...linked, ...sourceCitations().map(({ link }) => link)].map(pathOf);
+  assert.deepEqual(
+    MOVED.filter((name) => paths.includes(name)),
+    [],
+  );
+  const released = RELEASED_CITATIONS.flatMap(citedIn).map(pathOf);
+  assert.deepEqual(
+    MOVED.filter((name) => !released.includes(name)),
     [],
   );
 });
@@ -107,5 +139,5 @@ test('every row of a table has as many cells as the row above', () => {
 test('the index links to every page of the manual', () => {
   const index = readFileSync(join(ROOT, 'docs', 'README.md'), 'utf8');
   const missing = MANUAL.filter((name) => !index.includes(`](${relative('docs', name)})`));
-  assert.deepEqual(missing, [join('docs', 'README.md')]);
+  assert.deepEqual(missing.sort(), [join('docs', 'README.md'), ...MOVED].sort());
 });

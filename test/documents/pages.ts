@@ -12,7 +12,6 @@ export function pagesIn(folder: string, recursive = false): string[] {
 
 export const MANUAL: readonly string[] = pagesIn('docs', true);
 
-const DEPLOY = 'docs/start/DEPLOY.md';
 const PRODUCTION = 'docs/deploying/PRODUCTION.md';
 const operating = (...names: string[]): string[] =>
   names.map((name) => `docs/operating/${name}.md`);
@@ -22,10 +21,16 @@ const operating = (...names: string[]): string[] =>
  * of PRODUCTION.md to save time. Each must also pass directly after that page, as run-page.ts runs it.
  */
 export const SEQUENCES: readonly (readonly string[])[] = [
-  ['docs/start/GETTING_STARTED.md', 'docs/start/TOUR.md'],
-  [DEPLOY, PRODUCTION, ...operating('BACKUP', 'DISASTER_RECOVERY')],
+  [PRODUCTION, ...operating('BACKUP', 'DISASTER_RECOVERY')],
   // The salvage of DISK_DAMAGE.md is complete only with the whole history in the WAL, so no restore precedes it.
-  [PRODUCTION, ...operating('MIGRATE', 'OPERATIONS', 'TRAFFIC', 'AUTH', 'CLUSTER', 'DISK_DAMAGE')],
+  [
+    PRODUCTION,
+    ...operating('MIGRATE', 'OPERATIONS'),
+    'docs/reference/SPACE.md',
+    ...operating('TRAFFIC', 'AUTH', 'CLUSTER'),
+    'docs/reference/READ_REPLICAS.md',
+    ...operating('DISK_DAMAGE'),
+  ],
 ];
 
 /** The pages that a reader has followed before `name`, in order. */

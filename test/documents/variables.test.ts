@@ -9,8 +9,8 @@ import { OPTIONS } from '../../src/config/options.js';
 import { ROOT } from '../harness/oracles.js';
 
 test('the switch page lists the variables of the added flags', () => {
-  const page = readFileSync(join(ROOT, 'docs/start/SWITCH_FROM_GO.md'), 'utf8');
-  const [, section] = /### Variables that Go etcd ignores(.*?)^#/ms.exec(page);
+  const page = readFileSync(join(ROOT, 'docs/internals/SWITCHING.md'), 'utf8');
+  const [, section] = /## Variables that Go etcd ignores(.*?)^#/ms.exec(page);
   const patterns = section.match(/ETCD_[\w*]+/g).map((name) => name.replace('*', '.+'));
   const listed = new RegExp(`^(${patterns.join('|')})$`);
   assert.deepEqual(

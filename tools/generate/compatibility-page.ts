@@ -22,7 +22,11 @@ const PROXY_FLAGS_ROW =
 const CHAPTERS: readonly Chapter[] = [
   { title: 'gRPC methods', kinds: ['method'], page: '../developing/CLIENT.md#raw-rpcs-clientrpc' },
   { title: 'JSON gateway', kinds: ['route'], page: '../developing/JSON_GATEWAY.md' },
-  { title: 'HTTP endpoints', kinds: ['client', 'metrics', 'peer'], page: 'SERVER.md#ports' },
+  {
+    title: 'HTTP endpoints',
+    kinds: ['client', 'metrics', 'peer'],
+    page: '../internals/PROCESS.md#ports',
+  },
   { title: 'Server flags', kinds: ['flag'], page: 'OPTIONS.md' },
   { title: 'Feature gates', kinds: ['gate'], page: 'OPTIONS.md#feature-gates' },
   { title: 'Metrics', kinds: ['family'], page: 'METRICS.md' },

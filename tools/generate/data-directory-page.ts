@@ -9,7 +9,7 @@ const HEAD = `# The data directory
 \`member/wal\` and \`member/snap\` have [Go etcd's formats](../concepts/HOW_IT_WORKS.md#the-data-directory), and decide who a member is.
 Go etcd ignores the other entries. A restore needs an empty directory, and writes only those that name it as their writer.
 
-| Entry of \`member/\` | Contents | Written by | In a [repair](DATA_INTEGRITY.md#automatic-repair) | If it is damaged or missing |
+| Entry of \`member/\` | Contents | Written by | In a [repair](../operating/DISK_DAMAGE.md#automatic-repair) | If it is damaged or missing |
 |---|---|---|---|---|
 `;
 

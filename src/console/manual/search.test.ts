@@ -27,12 +27,24 @@ test('a heading ranks above text, and a phrase above its words', async () => {
   assert.deepEqual(await ranking(markdown, 'no leader'), ['b', 'a', 'c']);
 });
 
-test('procedures rank above reference pages, and those above the changelog', async () => {
-  const paths = ['CHANGELOG.md', 'docs/reference/a.md', 'docs/operating/a.md'];
-  const { hits } = await find(Object.fromEntries(paths.map((path) => [path, '# A\nwal'])), 'wal');
+test('procedures rank above the appendices, and those above the changelog', async () => {
+  for (const appendix of ['docs/reference/a.md', 'docs/internals/a.md']) {
+    const paths = ['CHANGELOG.md', appendix, 'docs/start/a.md', 'docs/operating/a.md'];
+    const texts = Object.fromEntries(paths.map((path) => [path, '# A\nwal']));
+    const { hits } = await find(texts, 'wal');
+    assert.deepEqual(
+      hits.map(({ path }) => path),
+      paths.toReversed(),
+    );
+  }
+});
+
+test('a page that has moved is found only at its new place', async () => {
+  const texts = { 'docs/a.md': '# Moved: WAL\n## WAL\nSee b.', 'docs/b.md': '# Moved files\nwal' };
+  const { hits } = await find(texts, 'wal');
   assert.deepEqual(
     hits.map(({ path }) => path),
-    paths.toReversed(),
+    ['docs/b.md'],
   );
 });
 

@@ -2,7 +2,7 @@
 // phrase, and a page with procedures count more; pages for contributors and source files count less.
 
 import MiniSearch, { type SearchResult } from 'minisearch';
-import { INDEX_PATH, type Manual } from './manual.js';
+import { INDEX_PATH, isForwarding, type Manual } from './manual.js';
 import { type ManualPage, plainText } from './markdown.js';
 import { type Fragment, marked, snippetOf } from './snippet.js';
 import { excerptOf, keywordsOf, phraseOf, termOf, wordsOf } from './words.js';
@@ -19,6 +19,7 @@ const PAGE_WEIGHTS: readonly (readonly [string, number])[] = [
   ['docs/operating/UPGRADING.md', 1],
   ['docs/operating/', 1.7],
   ['docs/reference/', 0.8],
+  ['docs/internals/', 0.8],
   [INDEX_PATH, 0.4],
   ['docs/', 1.1],
 ];
@@ -64,7 +65,7 @@ export class ManualSearch {
     const search = new ManualSearch();
     for (const path of manual.paths()) {
       const page = manual.page(path);
-      if (page !== undefined) search.add(page);
+      if (page !== undefined && !isForwarding(page)) search.add(page);
       await pause();
     }
     return search;

@@ -30,5 +30,5 @@ export function joinAddressError(flags: PeerFlags, join: PreparedJoin): string |
   const own = parseMembers(join.members)?.find(({ id }) => id === BigInt(`0x${join.memberId}`));
   const configured = own && movedUrls(flags, own.peerUrls);
   if (own === undefined || configured === undefined) return undefined;
-  return `this member was added with another peer URL, ${own.peerUrls.join()}. Run "etcdctl member remove ${join.memberId}", and repeat "etcdctl member join" with --peer-urls ${configured.join()}. For other cases, see "Join" in docs/reference/MEMBERSHIP.md`;
+  return `this member was added with another peer URL, ${own.peerUrls.join()}. Run "etcdctl member remove ${join.memberId}", and repeat "etcdctl member join" with --peer-urls ${configured.join()}. For other cases, see "Join" in docs/internals/MEMBERSHIP.md`;
 }

@@ -45,7 +45,7 @@ function replacementError(
 ): string | undefined {
   const prefix = `refusing to replace ${describeMember(old)}`;
   if (alive.has(old))
-    return `${prefix}: it is still running; stop it first if this member is to take its place. For a copy, see "Join" in docs/reference/MEMBERSHIP.md`;
+    return `${prefix}: it is still running; stop it first if this member is to take its place. For a copy, see "Join" in docs/internals/MEMBERSHIP.md`;
   if (old.isLearner || alive.size > voters.length / 2) return undefined;
   const step = voters.length > 1 ? 'start the others first' : 'check its URL with "etcdctl doctor"';
   return `${prefix}: only ${alive.size} of ${voters.length} voters respond, which is not a quorum; ${step}`;

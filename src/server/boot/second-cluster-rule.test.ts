@@ -1,4 +1,4 @@
-// The table of "Beside another cluster" in RESTORE.md.
+// The cases of "Beside another cluster" in RESTORE.md.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

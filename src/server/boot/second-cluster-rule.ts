@@ -1,5 +1,5 @@
 // The one decision for a member that begins a cluster by force, a recovery or a lone restore, and finds
-// another cluster. No I/O. "Beside another cluster" in docs/reference/RESTORE.md has it as a table.
+// another cluster. No I/O. "Beside another cluster" in docs/internals/RESTORE.md lists its cases.
 
 import { hex } from '../../base/units.js';
 import { hasAddress } from '../../cluster/predecessors.js';

@@ -347,11 +347,11 @@ function learnerLimitText(learners: readonly MemberRecord[], learnersMax: number
   const step = learners.some(({ name }) => name === '')
     ? 'first start the unstarted one'
     : 'unless a learner is about to be promoted, raise it on all members';
-  return `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ${step}. For other cases, see "The learner limit" in docs/reference/MEMBERSHIP.md`;
+  return `--max-learners=${learnersMax} is reached by [${learners.map(describeMember).join(', ')}]; ${step}. For other cases, see "The learner limit" in docs/operating/CLUSTER.md`;
 }
 
 function unknownLimitText(learners: readonly MemberRecord[]): string {
   const hasUnstarted = learners.some(({ name }) => name === '');
   const step = hasUnstarted ? 'first start the unstarted one' : 'wait for a promotion';
-  return `the cluster has the learners [${learners.map(describeMember).join(', ')}], and no member reports its limit; ${step}, or pass the members' --max-learners to this command. For other cases, see "The learner limit" in docs/reference/MEMBERSHIP.md`;
+  return `the cluster has the learners [${learners.map(describeMember).join(', ')}], and no member reports its limit; ${step}, or pass the members' --max-learners to this command. For other cases, see "The learner limit" in docs/operating/CLUSTER.md`;
 }

@@ -35,7 +35,7 @@ export function lostEntriesText(loss: Loss): string {
 
 export function outdatedCopyText(loss: Loss, storedUrls: readonly string[]): string {
   const cause = `This data directory lacks entries that the member at ${storedUrls.join()} acknowledged to leader ${loss.leader}, so it may be a copy`;
-  return `${outOfRangeText(loss)} ${cause}. To make a separate cluster of it, start this copy with --force-new-cluster. For other cases, see "Copies of a member" in docs/reference/RESTORE.md`;
+  return `${outOfRangeText(loss)} ${cause}. To make a separate cluster of it, start this copy with --force-new-cluster. For other cases, see "Copies of a member" in docs/internals/RESTORE.md`;
 }
 
 export function misappliedText(peer: string): string {

@@ -7,7 +7,7 @@
 //   a refusal writes nothing, and --resync with the reported number of deletions converges.
 //
 // All keys are replaced only when the lease at the source is current, and a bump that passes the lost
-// revisions is larger than the number of later elections. docs/reference/MIGRATE_REFERENCE.md describes the limits.
+// revisions is larger than the number of later elections. docs/internals/MIGRATION.md describes the limits.
 
 import { fromUtf8 } from '../../base/bytes.js';
 import { del, put } from '../../client/client.js';

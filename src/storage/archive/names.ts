@@ -1,4 +1,4 @@
-// Object names of a backup archive (docs/reference/BACKUP_FORMAT.md). The names are its only index: there is
+// Object names of a backup archive (docs/internals/BACKUP_FORMAT.md). The names are its only index: there is
 // no manifest that two writers could overwrite.
 
 import { BackupError, type StoredObject } from '../../host/object-store.js';

@@ -267,7 +267,7 @@ async function followWarnings(world: World, { problems }: Diagnosis): Promise<vo
   }
 }
 
-/** DATA_INTEGRITY.md, "Automatic repair". */
+/** DISK_DAMAGE.md, "Automatic repair". */
 function clearRepairs(world: World, { member, message }: Finding): Action[] {
   const host = world.members.find(({ id }) => id === member)?.host;
   if (host === undefined || !/of its 3 repairs/.test(message)) return [];

@@ -63,7 +63,7 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: WAL syncs are slow, and every write waits for them.
-            runbook: docs/reference/FAILOVER_REFERENCE.md#a-slow-disk
+            runbook: docs/operating/FAILOVER.md#a-slow-disk
         - alert: EtcdNearQuota
           {{- /* Only members with --auto-reclaim have the last metric. Their history may fill the quota. */}}
           expr: >-
@@ -73,7 +73,7 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: The database is near its quota. Run etcdctl doctor, then free space or raise quotaMiB.
-            runbook: docs/operating/OPERATIONS.md#compaction-defragmentation-and-quota
+            runbook: docs/reference/SPACE.md#compaction
         {{- if .Values.replicas.count }}
         - alert: EtcdReplicaUnavailable
           expr: (count(etcd_server_read_replica_lag_seconds{{ $job }} < 5) or vector(0)) < {{ .Values.replicas.count }}

@@ -79,7 +79,7 @@ function peerUrlsOf(
   // A restore without --name writes `default`.
   if (name !== '' && ![name, '', 'default'].includes(ownerName))
     throw badArguments(
-      `${dataDir} belongs to member ${JSON.stringify(ownerName)}; run the command on the directory of ${JSON.stringify(name)}. For a copy, see "Join" in docs/reference/MEMBERSHIP.md`,
+      `${dataDir} belongs to member ${JSON.stringify(ownerName)}; run the command on the directory of ${JSON.stringify(name)}. For a copy, see "Join" in docs/internals/MEMBERSHIP.md`,
     );
   const urls = (namesake ?? listed ?? owner)?.peerUrls ?? target.swap.preparedPeerUrls();
   if (urls !== undefined) return urls;

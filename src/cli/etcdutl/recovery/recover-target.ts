@@ -39,7 +39,7 @@ export function unusedPlaces(disk: Disk, { flags, operands }: Call): Places {
   if (!isUnused(disk, dataDir, ['member.tmp', walInData]))
     throw new Failure(
       ExitCode.error,
-      `--data-dir ${dataDir} is not empty; choose another one. For --in-place, see "In place" in docs/reference/RESTORE.md`,
+      `--data-dir ${dataDir} is not empty; choose another one. For --in-place, see "In place" in docs/internals/RESTORE.md`,
     );
   for (const name of operands.filter((each) => !isArchiveUrl(each))) {
     const source = pathsOfSource(disk, name);
