@@ -1,4 +1,5 @@
 # docs/deploying/HELM.md explains installation, scaling and recovery.
+# Unknown names are rejected. The chart accepts and ignores "global" and "enabled", which parent charts set.
 
 # The objects are named after the release. As a dependency, set one of these before the installation.
 # Names them RELEASE-nameOverride.
@@ -18,7 +19,8 @@ image:
 
 voters:
   count: 3
-  # How many voters bootstrap the cluster; the others join it. After installation, change it only to 0.
+  # How many voters bootstrap the cluster; the others join it.
+  # After installation, change it only to 0, which disables bootstrapping.
   initial: 3
   # Ordinals of voters that lost their volume and may replace their old member.
   replace: []
@@ -29,8 +31,13 @@ voters:
   minReadySeconds: 35
   cpu: 500m
   # Request and limit. The heap and the value cache are sized from it.
+  # The default is enough for about a million keys; see docs/reference/SIZING.md#memory-sizing.
   memoryMiB: 2048
   # Defragmentation and received snapshots need space for a second copy of the database.
+  # The default is enough for the default quota with either a backup or autoReclaim. Raise it for both,
+  # or with the quota; see docs/deploying/PRODUCTION.md#hardware.
+  # A StatefulSet cannot change this later. To grow the volumes, keep the value and raise
+  # spec.resources.requests.storage in each claim, which needs a storage class with allowVolumeExpansion.
   storage: 8Gi
   storageClass: ''
   # required: one pod per node. preferred: pods may share a node.
@@ -42,6 +49,7 @@ voters:
   nodeSelector: {}
   tolerations: []
 
+# Read replicas. The fields mean the same as for the voters.
 replicas:
   count: 0
   cpu: 500m
@@ -56,10 +64,11 @@ replicas:
 
 # Must exceed replicas.count, because a joining voter is a learner at first.
 maxLearners: 64
+# The quota of the database.
 quotaMiB: 2048
-# History to keep, such as 1h. Empty leaves compaction to the application.
+# History to keep, such as 1h. Set it unless the application compacts.
 autoCompactionRetention: ''
-# Discards the oldest history when a write finds the quota full, so that history never stops writes.
+# Recommended. Discards the oldest history when a write finds the quota full, so that history never stops writes.
 autoReclaim: false
 # 0 disables automatic defragmentation.
 autoDefragRatio: 0.5
@@ -89,6 +98,7 @@ auth:
   # A secret with the username and password of a root user, with which new members join. Defaults to root and rootSecret.
   joinSecret: ''
 
+# A continuous backup by the voters; see docs/operating/BACKUP.md.
 backup:
   # s3://bucket/prefix, azblob://container/prefix?account=NAME, or file:///backup with claimName.
   url: ''
@@ -98,7 +108,7 @@ backup:
   envSecret: ''
   # A secret whose entry "key" encrypts the archive.
   keySecret: ''
-  # Recommended. Needs an image of 0.8.0 or later, also to restore.
+  # Recommended. Compresses the archive. Needs an image of 0.8.0 or later, also to restore.
   compress: false
 
 # Starts a new cluster from a surviving volume, a snapshot file or the backup, and keeps the old data.
@@ -134,16 +144,21 @@ ports:
 
 clusterDomain: cluster.local
 serviceAccountName: ''
-# Members need the token only for --oidc-token-file. See "Kubernetes service accounts" in docs/reference/SASL.md.
+# Mounts the pod's token and the cluster's CA, which members need only for --oidc-token-file.
+# See "Kubernetes service accounts" in docs/reference/SASL.md.
 automountServiceAccountToken: false
 priorityClassName: ''
+# Added to all pods.
 podAnnotations: {}
 podLabels: {}
 # Fields that override the defaults, which meet the restricted Pod Security Standard. null removes a field.
 # The user and the groups are 1000, except on OpenShift, which assigns them.
 podSecurityContext: {}
 securityContext: {}
+# More flags for all members; see docs/reference/OPTIONS.md.
 extraArgs: []
+# These four are added to all pods. NODE_OPTIONS is appended to the chart's.
+# extraEnv cannot name the variable of a flag that the members get.
 extraEnv: []
 extraEnvFrom: []
 extraVolumes: []

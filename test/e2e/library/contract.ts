@@ -1,4 +1,4 @@
-// Applies the library's contract (docs/developing/CLIENT_RUNTIME.md) to every row, on one transport.
+// Applies the library's contract (docs/internals/CLIENT_RUNTIME.md) to every row, on one transport.
 
 import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
