@@ -14,7 +14,7 @@ import { TYPED_PROGRAMS } from './typed-programs.js';
 /** Each new error adds to these unions. */
 const GROWING = ['read Reason', 'read ClientReason'];
 /**
- * What a release has added, and an older mock lacks. "TypeScript programs" in docs/operating/UPGRADING.md
+ * What a release has added, and an older mock lacks. "TypeScript programs" in docs/internals/PACKAGE.md
  * names each.
  */
 const UNAVOIDABLE = {
