@@ -65,7 +65,7 @@ export class ManualSearch {
     const search = new ManualSearch();
     for (const path of manual.paths()) {
       const page = manual.page(path);
-      if (page !== undefined && !isForwarding(page)) search.add(page);
+      if (page !== undefined) search.add(page);
       await pause();
     }
     return search;
@@ -97,7 +97,9 @@ export class ManualSearch {
     return this.index.search(word, { prefix: word.length > 2 }).length > 0;
   }
 
-  private add({ path, title: pageTitle, sections }: ManualPage): void {
+  private add(page: ManualPage): void {
+    if (isForwarding(page)) return;
+    const { path, title: pageTitle, sections } = page;
     for (const { anchor, title, blocks } of sections) {
       const text = plainText(blocks).replace(/\s+/g, ' ').trim();
       const id = this.sections.length;
