@@ -111,7 +111,8 @@ export class SharedWatch {
   private asksNext = new Set<WatchReceiver>();
   told: Revision;
   isLive: boolean;
-  private readonly startRevision: Revision;
+  /** Where the watch started, or where it last resumed ahead of the member. */
+  private startRevision: Revision;
   private hasBegun = false;
   private header: Uint8Array = EMPTY_BYTES;
   private timer: TimerHandle | undefined = undefined;
@@ -199,7 +200,7 @@ export class SharedWatch {
       onBegin: (revision, answer) => this.onBegin(revision, answer),
       onAgain: (answer) => {
         this.hearHeader(answer);
-        this.onStream(answer);
+        this.onStream(answer, true);
       },
       onResponse: (answer) => this.onResponse(answer),
       onEnd: (status, answer) => this.onEnd(status, answer),
@@ -223,18 +224,19 @@ export class SharedWatch {
     this.hearHeader(answer);
     this.told = revision;
     if (isFirst) for (const receiver of [...this.receivers]) this.admit(receiver);
-    if (!this.isOver) this.onStream(answer);
+    if (!this.isOver) this.onStream(answer, !isFirst);
   }
 
   /**
    * When nothing lies between what the server has and what is wanted, all is told. Asked for
    * progress, the server would not say so before something is written.
    */
-  private onStream({ header }: UpstreamAnswer): void {
+  private onStream({ header }: UpstreamAnswer, isResumed: boolean): void {
     if ((header?.revision ?? 0) >= this.told) {
       if (!this.isLive && this.asked === undefined) this.askProgress(new Set());
       return;
     }
+    if (isResumed) this.startRevision = this.told;
     this.answerLocally();
     if (!this.isOver) this.becomeLive();
   }
