@@ -19,7 +19,7 @@ import { METHOD_TABLES } from '../wire/gen/methods.js';
 import type { BalanceOptions } from './transport/balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls/calls.js';
 import type { ClientPort } from './calls/call-port.js';
-import { CONNECTIONS } from './calls/connection-hint.js';
+import { CONNECTION } from './calls/connection-hint.js';
 import { CertsDirectory } from './transport/certs-directory.js';
 import { Connection } from './transport/connection.js';
 import { type Account, type AccountProvider, asAccountOption } from './transport/account.js';
@@ -252,7 +252,7 @@ export class Client extends Scope {
     this.current = endpoints;
     conceal(this, 'tls', 'connection', 'current');
     if (!(connection instanceof Connection)) return;
-    CONNECTIONS.set(this, connection);
+    Object.defineProperty(this, CONNECTION, { value: connection });
     // The loop rejects when the client is closed.
     this.discover(connection, options).catch(() => undefined);
   }

@@ -2,7 +2,7 @@
 // its client library.
 
 import { hex } from '../../base/units.js';
-import { CONNECTIONS, connectionHint } from '../../client/calls/connection-hint.js';
+import { connectionHint, connectionStateOf } from '../../client/calls/connection-hint.js';
 import type { Client } from '../../client/client.js';
 import type { FlagSide } from './command-context.js';
 
@@ -29,7 +29,7 @@ export class ConnectionHints {
   add(client: Client, side: FlagSide): void {
     this.clients.set(client, side);
     setTimeout(() => {
-      if (CONNECTIONS.get(client)?.hasConnected === false) this.reportClient(client, side);
+      if (connectionStateOf(client)?.hasConnected === false) this.reportClient(client, side);
     }, PATIENCE_MS).unref();
   }
 
@@ -46,7 +46,9 @@ export class ConnectionHints {
   async report(error: string): Promise<void> {
     for (const [client, side] of this.clients) this.reportClient(client, side);
     if (this.clients.size === 0 || !NO_RESPONSE.test(error)) return;
-    const connected = [...this.clients.keys()].filter((one) => CONNECTIONS.get(one)?.hasConnected);
+    const connected = [...this.clients.keys()].filter(
+      (one) => connectionStateOf(one)?.hasConnected,
+    );
     const causes = await Promise.all(connected.map((one) => missingLeader(one, STATUS_TIMEOUT_MS)));
     const cause = causes.find((each) => each !== undefined);
     if (cause !== undefined) this.warn(`Hint: ${cause}; ${DOCTOR}`);
@@ -63,7 +65,7 @@ export class ConnectionHints {
         pair: `--${side}certs-dir`,
       }),
     };
-    for (const failure of CONNECTIONS.get(client)?.failures() ?? []) {
+    for (const failure of connectionStateOf(client)?.failures() ?? []) {
       if (this.reported.has(failure.endpoint.text)) continue;
       this.reported.add(failure.endpoint.text);
       this.warn(`Hint: ${connectionHint(failure, names)}`);

@@ -15,6 +15,7 @@ import { unlessIndex } from './operations.js';
 import { CallOrder } from './call-order.js';
 import { Expiries } from './expiries.js';
 import { withOwnBytes } from './ownership.js';
+import { conceal } from './printable.js';
 import { onAbort } from './signals.js';
 
 /** What each call may be told. */
@@ -63,6 +64,7 @@ export class Caller {
   readonly wakeOnClose = new Set<() => void>();
   readonly order: CallOrder;
   readonly expiries: Expiries;
+  private readonly parts = new Map<object, unknown>();
 
   constructor(connection: ClientPort, timeoutMs: number, monotonicReads = false) {
     this.seenRevision = monotonicReads ? 0 : undefined;
@@ -70,6 +72,14 @@ export class Caller {
     this.timeoutMs = timeoutMs;
     this.order = new CallOrder(connection.host.timers);
     this.expiries = new Expiries(connection.host.clock);
+    conceal(this, 'parts');
+  }
+
+  /** This client's one instance of a class from a higher layer, created at its first use. */
+  part<Part>(type: new (caller: Caller) => Part): Part {
+    if (!this.parts.has(type)) this.parts.set(type, new type(this));
+    // Each class is the key of its own instance.
+    return this.parts.get(type) as Part;
   }
 
   isAborted(signal: AbortSignal): boolean {

@@ -15,11 +15,18 @@ export interface ConnectionFailure {
   readonly isCut?: boolean;
 }
 
-/** The connection of each client, for etcdctl. It is not part of the library's API. */
-export const CONNECTIONS = new WeakMap<
-  object,
-  { readonly hasConnected: boolean; failures(): ConnectionFailure[] }
->();
+interface ConnectionState {
+  readonly hasConnected: boolean;
+  failures(): ConnectionFailure[];
+}
+
+/** The property in which a client keeps its connection for etcdctl. It is not part of the library's API. */
+export const CONNECTION = Symbol('connection');
+
+/** Undefined for the client of an embedded server. */
+export function connectionStateOf(client: object): ConnectionState | undefined {
+  return Reflect.get(client, CONNECTION);
+}
 
 /** What the caller's user calls each setting. */
 export interface SettingNames {

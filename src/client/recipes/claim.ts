@@ -5,13 +5,14 @@
 
 import { Code } from '../../base/errors.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../../base/limits.js';
-import type { Clock } from '../../host/host.js';
 import type { CallOptions, ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import { isAccessLoss } from '../calls/access-loss.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
 import { watchDeletion } from '../streams/deletion-watch.js';
-import { keyQueueOf } from './key-queue.js';
+import { processOf } from './client-process.js';
+import { KeyQueue } from './key-queue.js';
 import { keyOf, type LineOptions, type Place, PlaceInLine, releaseKey } from '../streams/line.js';
+import { LocalWaiters } from '../streams/local-waiters.js';
 import type { Session } from '../keyspace/session.js';
 import { hasReason, rejection, type EtcdError, withHint } from '../calls/etcd-error.js';
 import { bounded } from '../calls/waits.js';
@@ -42,10 +43,7 @@ const OVERTAKEN: ClientStatus = {
 export const NO_RESPONSE_HINT =
   'the cluster did not respond before the call joined the wait queue; raise timeoutMs, or check the cluster with "etcdctl endpoint health"';
 
-/** The claims that the clients of a process hold. They share its clock. */
-const holders = new WeakMap<Clock, Set<Claim>>();
-
-export interface ClaimOptions extends Omit<LineOptions, 'lease' | 'call'> {
+export interface ClaimOptions extends Omit<LineOptions, 'lease' | 'call' | 'localWaiters'> {
   /** Fails with `locked` instead of waiting. */
   readonly isTry?: boolean;
   readonly space: KeySpace;
@@ -92,7 +90,7 @@ export class Claim {
     caller.expiries.check();
     session.signal.throwIfAborted();
     options.signal?.throwIfAborted();
-    if (this.options.isTry && keyQueueOf(caller.connection).isContended(this.key)) {
+    if (this.options.isTry && caller.part(KeyQueue).isContended(this.key)) {
       throw caller.connection.errorOf(LOCKED);
     }
     this.call = caller.optionsOf({ requireLeader: options.requireLeader }, false);
@@ -106,7 +104,7 @@ export class Claim {
       // A holder's key ends with the lease.
       if (this.place !== undefined) this.leaveQueue();
     });
-    keyQueueOf(caller.connection).enter(this.key, this.start);
+    caller.part(KeyQueue).enter(this.key, this.start);
     try {
       const place = await bounded(caller, won, options);
       signal.throwIfAborted();
@@ -147,13 +145,13 @@ export class Claim {
     if (this.session.signal.aborted) return;
     this.line = new PlaceInLine(
       connection,
-      { ...this.options, call: this.call },
+      { ...this.options, call: this.call, localWaiters: this.caller.part(LocalWaiters) },
       {
         onWait: () => {
           this.hasJoined = true;
           if (this.options.isTry) this.abort(connection.errorOf(LOCKED));
         },
-        onUncertain: () => keyQueueOf(connection).sweepUntil(this.key, this.session.signal),
+        onUncertain: () => this.caller.part(KeyQueue).sweepUntil(this.key, this.session.signal),
         onEnd: (status, place) => {
           if (place === undefined) this.abort(connection.errorOf(status));
           else this.hold(place);
@@ -168,8 +166,7 @@ export class Claim {
     this.place = place;
     this.hasJoined = true;
     if (this.signal.aborted) return;
-    const { clock } = connection.host;
-    holders.set(clock, (holders.get(clock) ?? new Set<Claim>()).add(this));
+    processOf(this.caller).claims.add(this);
     const onResumed = (): void => this.verify(place);
     const watched = { key, createRevision, seenAt: won?.revision ?? createRevision, onResumed };
     this.watch = watchDeletion(connection, watched, {}, (failure) => {
@@ -199,7 +196,7 @@ export class Claim {
   }
 
   private abort(reason: unknown): void {
-    holders.get(this.caller.connection.host.clock)?.delete(this);
+    processOf(this.caller).claims.delete(this);
     this.watch?.cancel();
     this.verification?.cancel();
     this.unsubscribe?.();
@@ -213,7 +210,7 @@ export class Claim {
         if (wasHeld && wasGone) this.loss = this.deletionError();
         const outcome = status ?? this.line?.removalStatus;
         if (outcome !== undefined && isAccessLoss(outcome))
-          keyQueueOf(this.caller.connection).sweepWhenAllowed(this.key, this.session.signal);
+          this.caller.part(KeyQueue).sweepWhenAllowed(this.key, this.session.signal);
         this.leaveQueue();
         resolve(status);
       };
@@ -227,15 +224,15 @@ export class Claim {
   }
 
   private leaveQueue(): void {
-    keyQueueOf(this.caller.connection).leave(this.key, this.start);
+    this.caller.part(KeyQueue).leave(this.key, this.start);
   }
 }
 
 /** Unlock and Resign succeed for any key, so one that lacks its namespace would release nothing. */
-export function checkRawRelease({ connection }: Caller, path: string, request: object): void {
+export function checkRawRelease(caller: Caller, path: string, request: object): void {
   if (path !== '/v3lockpb.Lock/Unlock' && path !== '/v3electionpb.Election/Resign') return;
   const { leader, key = leader?.key } = request as { key?: string; leader?: { key: string } };
-  const held = [...(holders.get(connection.host.clock) ?? [])];
+  const held = [...processOf(caller).claims];
   if (held.some((claim) => claim.key === key) || !held.some((claim) => claim.scopedKey === key))
     return;
   const name = leader === undefined ? 'request.key' : 'request.leader.key';

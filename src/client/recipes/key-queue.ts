@@ -12,27 +12,20 @@ import type { GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import { decodeWatchResponse, FilterType } from '../../wire/gen/etcdserverpb.js';
 import { isAccessLoss } from '../calls/access-loss.js';
 import type { CallPort } from '../calls/call-port.js';
+import type { Caller } from '../calls/calls.js';
 import { removeKey } from '../streams/line.js';
 import { readRange } from '../streams/read-range.js';
 import { onAbort } from '../calls/signals.js';
 import { Watcher } from '../streams/watcher.js';
 
-const queues = new WeakMap<CallPort, KeyQueue>();
-
-export function keyQueueOf(port: CallPort): KeyQueue {
-  const queue = queues.get(port) ?? new KeyQueue(port);
-  queues.set(port, queue);
-  return queue;
-}
-
-class KeyQueue {
+export class KeyQueue {
   private readonly port: CallPort;
   /** For each key its contenders in order; the first one has started. */
   private readonly contenders = new Map<string, Set<() => void>>();
   private readonly swept = new Set<string>();
 
-  constructor(port: CallPort) {
-    this.port = port;
+  constructor(caller: Caller) {
+    this.port = caller.connection;
   }
 
   isContended(key: string): boolean {

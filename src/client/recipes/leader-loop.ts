@@ -7,7 +7,7 @@
 // wait queue, so that another process can lead meanwhile.
 
 import { Code, type StatusCode } from '../../base/errors.js';
-import type { Clock, TimerHandle } from '../../host/host.js';
+import type { TimerHandle } from '../../host/host.js';
 import { warnOnce } from '../../host/warnings.js';
 import {
   newPutRequest,
@@ -29,6 +29,7 @@ import { bounded, persistently, sleep } from '../calls/waits.js';
 import { openSession, revokeLease, type Session } from '../keyspace/session.js';
 import type { Place } from '../streams/line.js';
 import type { Claim } from './claim.js';
+import { type LeaderRun, processOf } from './client-process.js';
 
 /** The options of `election.runWhileLeader()`. */
 export interface LeaderOptions {
@@ -56,12 +57,6 @@ interface Candidate {
   readonly prefix: string;
   claim(session: Session): Claim;
   work(term: Term, signal: AbortSignal): unknown;
-}
-
-interface Run extends Term {
-  readonly caller: Caller;
-  readonly prefix: string;
-  readonly ended: Promise<unknown>;
 }
 
 /** Between two campaigns, so that work that returns at once does not flood the cluster. */
@@ -92,14 +87,12 @@ const RETRIED: Readonly<Record<StatusCode, boolean | readonly Reason[]>> = {
   [Code.unauthenticated]: ['accountFailed'],
 };
 
-/** The runs of all clients of a process, which share its clock. */
-const processes = new WeakMap<Clock, Set<Run>>();
-
 export class LeaderLoop {
   private readonly caller: Caller;
   private readonly options: LeaderOptions;
   private readonly candidate: Candidate;
-  private readonly runs: Set<Run>;
+  /** Of all clients of the process. */
+  private readonly runs: Set<LeaderRun>;
   /** Until its lease is known to be gone. Its key would block the next term for a whole TTL. */
   private session: Session | undefined;
   /** Once a campaign has joined the wait queue, a denial is no longer a mistake in the setup. */
@@ -109,9 +102,7 @@ export class LeaderLoop {
     this.caller = caller;
     this.options = options;
     this.candidate = candidate;
-    const { clock } = caller.connection.host;
-    this.runs = processes.get(clock) ?? new Set();
-    processes.set(clock, this.runs);
+    this.runs = processOf(caller).leaderRuns;
   }
 
   async run(): Promise<void> {
@@ -207,7 +198,7 @@ export class LeaderLoop {
   }
 
   /** Tenants and test servers can share a cluster ID, so this looks for the run's key in the history. */
-  private async isBlockedBy(run: Run, signal: AbortSignal): Promise<boolean> {
+  private async isBlockedBy(run: LeaderRun, signal: AbortSignal): Promise<boolean> {
     if (run.prefix !== this.candidate.prefix) return false;
     if (run.caller === this.caller) return true;
     const { key, revision, joined } = run.place;

@@ -47,6 +47,7 @@ import {
 import { isRateLimited } from '../calls/transient.js';
 import { sleep } from '../calls/waits.js';
 import { retained } from '../calls/ownership.js';
+import { processOf } from './client-process.js';
 
 /** With slow commits, the longest pause is this many times their duration. */
 const PAUSE_COMMITS_MAX = 30;
@@ -54,9 +55,6 @@ const PAUSE_COMMITS_MAX = 30;
 const COMMIT_MS_MAX = 2000;
 /** With quick commits, it is this long for each pausing call. A few rivals must not wait for seconds. */
 const PAUSE_MS_PER_CALL = 50;
-
-/** The number of pausing calls of a process's clients. They share its clock. */
-const pausing = new WeakMap<object, number>();
 
 /** What each level promises: all reads as of one revision; what may not have changed until then. */
 const ISOLATIONS = {
@@ -273,16 +271,16 @@ async function pause(
   commitMs: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { clock, random } = caller.connection.host;
-  const count = (pausing.get(clock) ?? 0) + 1;
+  const { random } = caller.connection.host;
+  const shared = processOf(caller);
+  shared.pausingCount++;
   const firstMs = Math.max(CLIENT_STM_PAUSE_MS, Math.floor(Math.min(commitMs, COMMIT_MS_MAX)));
-  const crowdMs = Math.min(PAUSE_MS_PER_CALL * count, CLIENT_STM_PAUSE_MS_MAX);
+  const crowdMs = Math.min(PAUSE_MS_PER_CALL * shared.pausingCount, CLIENT_STM_PAUSE_MS_MAX);
   const limitMs = Math.max(crowdMs, PAUSE_COMMITS_MAX * firstMs);
-  pausing.set(clock, count);
   try {
     const pauseMs = random.below(Math.min(firstMs * 2 ** attempt, limitMs) + 1);
     await sleep(caller, pauseMs, signal, caller.wakeOnClose);
   } finally {
-    pausing.set(clock, (pausing.get(clock) ?? 1) - 1);
+    shared.pausingCount--;
   }
 }

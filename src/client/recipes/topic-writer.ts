@@ -32,15 +32,23 @@ const PUT_OVERHEAD_BYTES = 32;
 /** An idle writer remembers the head, which saves its next write a read. */
 const IDLE_WRITERS_MAX = 1000;
 
-const writers = new WeakMap<Caller, Map<string, TopicWriter>>();
+/** The writers of one client. */
+export class TopicWriters {
+  private readonly caller: Caller;
+  private readonly byPrefix = new Map<string, TopicWriter>();
 
-export function topicWriterOf(caller: Caller, space: KeySpace, keys: TopicKeys): TopicWriter {
-  const all = writers.get(caller) ?? new Map<string, TopicWriter>();
-  const prefix = space.key(keys.messages);
-  const onIdle = (): void => void (all.size > IDLE_WRITERS_MAX && all.delete(prefix));
-  const writer = all.get(prefix) ?? new TopicWriter(caller, space, keys, onIdle);
-  writers.set(caller, all.set(prefix, writer));
-  return writer;
+  constructor(caller: Caller) {
+    this.caller = caller;
+  }
+
+  of(space: KeySpace, keys: TopicKeys): TopicWriter {
+    const all = this.byPrefix;
+    const prefix = space.key(keys.messages);
+    const onIdle = (): void => void (all.size > IDLE_WRITERS_MAX && all.delete(prefix));
+    const writer = all.get(prefix) ?? new TopicWriter(this.caller, space, keys, onIdle);
+    all.set(prefix, writer);
+    return writer;
+  }
 }
 
 class TopicWriter {

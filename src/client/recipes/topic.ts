@@ -26,7 +26,7 @@ import { nextEvent } from '../streams/next-event.js';
 import { Recipe } from './recipe.js';
 import { TopicHistory } from './topic-history.js';
 import { DEFAULT_RETENTION, digits, numberIn, TopicKeys } from './topic-keys.js';
-import { topicWriterOf } from './topic-writer.js';
+import { TopicWriters } from './topic-writer.js';
 import type { Bytes } from '../calls/ownership.js';
 
 export interface TopicMessage {
@@ -89,7 +89,10 @@ export class Topic extends Recipe {
   /** Resolves with the sequence number. Messages of one client keep the order of the calls. */
   async publish(value: Value, options?: RequestOptions): Promise<number> {
     const bytes = bytesOf(value);
-    return topicWriterOf(this.caller, this.space, this.keys).write(bytes, checkOptions(options));
+    return this.caller
+      .part(TopicWriters)
+      .of(this.space, this.keys)
+      .write(bytes, checkOptions(options));
   }
 
   /** Keeps the newest `count` messages from now on, and deletes older ones. */
@@ -97,7 +100,7 @@ export class Topic extends Recipe {
     const retention = asCount(count, 'count');
     const rest = this.countdown(options);
     try {
-      await topicWriterOf(this.caller, this.space, this.keys).write(retention, rest());
+      await this.caller.part(TopicWriters).of(this.space, this.keys).write(retention, rest());
     } catch (error) {
       if (!hasReason(error, 'noSpace')) throw error;
       // A cluster that is out of space rejects puts, but accepts deletions.

@@ -42,7 +42,7 @@ import { readRange } from './read-range.js';
 import { isTransient, persist } from '../calls/transient.js';
 import type { ClientStatus } from '../calls/etcd-error.js';
 import { watchOnce } from './next-event.js';
-import { joinLocalWaiters, type LocalPlace } from './local-waiters.js';
+import type { LocalPlace, LocalWaiters } from './local-waiters.js';
 
 const TXN: Target = { path: '/etcdserverpb.KV/Txn', isRepeatable: true };
 /** Repeated here rather than by the connection, to report each attempt of unknown outcome. */
@@ -69,6 +69,8 @@ export interface LineOptions {
   readonly key?: string;
   /** How many contenders may hold at once; 1 by default. */
   readonly capacity?: number;
+  /** The client's waiters for semaphores. Without them, each waiter watches the holders. */
+  readonly localWaiters?: LocalWaiters;
   readonly lease: bigint;
   readonly value: Uint8Array;
   /** A key that is there already gets the value, too. */
@@ -385,8 +387,8 @@ export class PlaceInLine {
       this.pending = watchDeletion(port, { key, createRevision, seenAt }, options.call, done);
       return;
     }
-    this.localPlace ??= joinLocalWaiters(port, `${capacity} ${prefix}`, this.revision);
-    if (this.localPlace.park(() => this.wait())) return;
+    this.localPlace ??= options.localWaiters?.join(`${capacity} ${prefix}`, this.revision);
+    if (this.localPlace?.park(() => this.wait())) return;
     // Any of several holders may leave first.
     const deletions = {
       key: prefix,

@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { joinLocalWaiters } from './local-waiters.js';
+import { LocalWaiters } from './local-waiters.js';
 
 test('a waiter is woken once, when it has become the oldest', () => {
-  const port = {};
+  const waiters = new LocalWaiters();
   const woken = [];
   const join = (revision, name = 's') => {
-    const place = joinLocalWaiters(port, name, revision);
+    const place = waiters.join(name, revision);
     return { ...place, isParked: place.park(() => woken.push(revision)) };
   };
   const places = [join(2), join(5), join(4), join(1), join(9, 'other')];
@@ -32,9 +32,9 @@ test('a waiter is woken once, when it has become the oldest', () => {
 });
 
 test('a waiter wakes only as many successors as there are free permits', () => {
-  const port = {};
+  const waiters = new LocalWaiters();
   const woken = [];
-  const places = [0, 1, 2, 3, 4].map((revision) => joinLocalWaiters(port, 's', revision));
+  const places = [0, 1, 2, 3, 4].map((revision) => waiters.join('s', revision));
   for (const [index, place] of places.entries()) place.park(() => woken.push(index));
   places[1].wakeNext(2);
   assert.deepEqual(woken, [2, 3]);
