@@ -2,18 +2,30 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClientAndMember } from '../../test/harness/virtual/client-and-member.js';
+import { until, withMember } from '../../test/harness/virtual/single-member.js';
+import { ClientCluster } from '../sim/client-cluster.js';
+import { Member } from './member.js';
 
 test('a member that is stopped twice, by its cluster and by a signal, stops once', () => {
-  const world = new ClientAndMember();
+  const cluster = new ClientCluster(1);
+  let member: Member;
+  cluster.releaseOf = () =>
+    class extends Member {
+      constructor(ports) {
+        super(ports);
+        member = this;
+      }
+    };
   let stoppedCount = 0;
   const stopped = (): void => {
     stoppedCount++;
   };
-  world.stop(stopped);
-  world.stop(stopped);
-  world.runUntil(() => stoppedCount === 2);
-  world.stop(stopped);
-  world.runUntil(() => stoppedCount === 3);
-  assert.equal(stoppedCount, 3);
+  return withMember(async () => {
+    member.stop(stopped);
+    member.stop(stopped);
+    await until(cluster, () => stoppedCount === 2);
+    member.stop(stopped);
+    await until(cluster, () => stoppedCount === 3);
+    assert.equal(stoppedCount, 3);
+  }, cluster);
 });

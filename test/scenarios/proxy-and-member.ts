@@ -1,15 +1,17 @@
-// A member, the gRPC proxy in front of it, and clients of the proxy, on virtual time and a network
-// in memory.
+// A member, the gRPC proxy in front of it, and clients of the proxy, on virtual time and a
+// simulated network.
 
 import assert from 'node:assert/strict';
 import { silentLogger } from '../../src/base/log.js';
 import { Registry } from '../../src/base/metrics.js';
+import { Metrics } from '../../src/client/admin/doctor/metrics-text.js';
 import { callWith } from '../../src/client/calls/call-port.js';
 import { Connection } from '../../src/client/transport/connection.js';
 import { type Endpoint, parseEndpoint } from '../../src/client/calls/endpoint.js';
 import type { UnaryMethod } from '../../src/wire/method.js';
 import { GrpcProxy, type GrpcProxyOptions } from '../../src/proxy/grpc-proxy.js';
 import type { CallOptions, ClientStream, GrpcStatus } from '../../src/rpc/grpc/grpc-channel.js';
+import type { ClientCluster } from '../../src/sim/client-cluster.js';
 import {
   decodeWatchResponse,
   encodeWatchRequest,
@@ -20,27 +22,43 @@ import {
   type WatchCreateRequest,
   type WatchResponse,
 } from '../../src/wire/gen/etcdserverpb.js';
-import { ClientAndMember, figureOn } from '../harness/virtual/client-and-member.js';
+import { metricOf, until, withMember } from '../harness/virtual/single-member.js';
 
 const PROXY_PORT = 23_790;
 
-function endpoint(port: number): Endpoint {
-  return parseEndpoint(`127.0.0.1:${port}`, undefined) ?? assert.fail();
+function endpoint(text: string): Endpoint {
+  return parseEndpoint(text, undefined) ?? assert.fail();
+}
+
+/** Runs `script(proxied, cluster, direct)`, where `direct` is a client of the member. */
+export function withProxy(script, options: Partial<GrpcProxyOptions> = {}): Promise<void> {
+  return withMember(async (cluster, direct) => {
+    const proxied = new ProxyAndMember(cluster, options);
+    assert.equal(await new Promise((resolve) => proxied.proxy.open(resolve)), undefined);
+    await script(proxied, cluster, direct);
+  });
 }
 
 export class ProxyAndMember {
-  readonly world = new ClientAndMember();
   readonly registry = new Registry();
   readonly proxy: GrpcProxy;
+  private readonly cluster: ClientCluster;
+  private readonly clientHost;
 
-  constructor(options: Partial<GrpcProxyOptions> = {}) {
+  constructor(cluster: ClientCluster, options: Partial<GrpcProxyOptions>) {
+    this.cluster = cluster;
+    this.clientHost = cluster.newHost('proxy clients');
     this.proxy = new GrpcProxy({
-      ...{ host: this.world.host, log: silentLogger, registry: this.registry },
-      address: { kind: 'tcp', host: '127.0.0.1', port: PROXY_PORT },
+      ...{ host: cluster.newHost('proxy'), log: silentLogger, registry: this.registry },
+      address: { kind: 'tcp', host: 'proxy', port: PROXY_PORT },
       ...{ tls: undefined, pages: undefined, own: undefined, resolver: undefined },
       ...{ namespace: '', ordersReads: false, syncIntervalMs: 0 },
       access: {
-        ...{ endpoints: [endpoint(2379)], connectTimeoutMs: 1000, keepalive: undefined },
+        ...{
+          endpoints: [endpoint(cluster.members[0].endpoint)],
+          connectTimeoutMs: 1000,
+          keepalive: undefined,
+        },
         receiveBytesMax: 100_000_000,
       },
       endpointOf: () => undefined,
@@ -51,44 +69,42 @@ export class ProxyAndMember {
       process: { commandLine: [], memory: () => ({}), openProfiler: undefined },
       ...options,
     });
-    let isOpen = false;
-    this.proxy.open((error) => {
-      assert.equal(error, undefined);
-      isOpen = true;
-    });
-    this.world.runUntil(() => isOpen);
   }
 
   /** A client of the proxy, with a connection of its own. */
   client(): Connection {
     return new Connection({
-      ...{ host: this.world.host, endpoints: [endpoint(PROXY_PORT)], connectTimeoutMs: 1000 },
+      ...{
+        host: this.clientHost,
+        endpoints: [endpoint(`proxy:${PROXY_PORT}`)],
+        connectTimeoutMs: 1000,
+      },
       ...{ receiveBytesMax: 100_000_000, keepalive: undefined, account: undefined },
     });
   }
 
   figure(name: string): number {
-    return figureOn(this.registry.page(), name);
+    return new Metrics(this.registry.page()).value(name) ?? assert.fail(name);
   }
 
   /** Watches that the member has, whoever takes part in them. */
   watchers(): number {
-    return this.world.figure('etcd_debugging_mvcc_watcher_total');
+    return metricOf(this.cluster, 'etcd_debugging_mvcc_watcher_total');
   }
 
   /** The answer, or the words of the refusal. */
-  ask<Q, A>(
+  async ask<Q, A>(
     client: Connection,
     method: UnaryMethod<Q, A>,
     request: Partial<Q>,
     options: CallOptions = {},
-  ): A | string {
+  ): Promise<A | string> {
     const answers: (A | string)[] = [];
     const bytes = method.encode(method.create(request));
     callWith(client, method, bytes, options, method.decode, (status, answer) => {
       answers.push(answer ?? status.message);
     });
-    this.world.runUntil(() => answers.length > 0);
+    await until(this.cluster, () => answers.length > 0);
     return answers[0] ?? assert.fail();
   }
 }

@@ -12,7 +12,7 @@ import {
   versions,
 } from '../../../test/doubles/scripted-peers.js';
 import { DiscoveryService } from '../../../test/doubles/discovery-service.js';
-import { ClientAndMember } from '../../../test/harness/virtual/client-and-member.js';
+import { put, withMember } from '../../../test/harness/virtual/single-member.js';
 import { hex } from '../../base/units.js';
 import { foundingMembers } from '../../cluster/founding.js';
 import { clusterIdOf } from '../../cluster/identity.js';
@@ -184,21 +184,22 @@ test('a cancelled bootstrap leaves no request behind', () => {
   }
 });
 
-test('a v3 discovery service may already list the member, and each peer is asked once', () => {
-  const service = new ClientAndMember();
-  const discovery = {
-    ...DiscoveryService.OPTIONS,
-    isUrl: false,
-    token: 't',
-    endpoints: ['127.0.0.1:2379'],
-  };
-  const world = new ScriptedPeers({}, { discovery });
-  service.put('/_etcd/registry/t/_config/size', '2');
-  service.put('/_etcd/registry/t/members/2', `n2=${urlOf(2)}`);
-  for (const starts of [1, 2]) {
-    bootstrap({ ...world.ports, host: service.host }, world.done);
-    service.time.advance(100);
-    assert.equal(summaryOf(world.result()), 'new n1 n2');
-    assert.equal(world.asked.length, starts);
-  }
-});
+test('a v3 discovery service may already list the member, and each peer is asked once', () =>
+  withMember(async (cluster, client) => {
+    const discovery = {
+      ...DiscoveryService.OPTIONS,
+      isUrl: false,
+      token: 't',
+      endpoints: ['m1:2379'],
+    };
+    const world = new ScriptedPeers({}, { discovery });
+    const host = cluster.newHost('n1');
+    await put(client, '/_etcd/registry/t/_config/size', '2');
+    await put(client, '/_etcd/registry/t/members/2', `n2=${urlOf(2)}`);
+    for (const starts of [1, 2]) {
+      bootstrap({ ...world.ports, host }, world.done);
+      await cluster.sleep(100);
+      assert.equal(summaryOf(world.result()), 'new n1 n2');
+      assert.equal(world.asked.length, starts);
+    }
+  }));
