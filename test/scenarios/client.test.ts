@@ -62,14 +62,18 @@ async function watched(cluster, client, request: Partial<WatchCreateRequest>): P
 
 test('a watch sees each change once, whenever the member dies', () =>
   withMember(async (cluster, client) => {
-    const seen = await watched(cluster, client, { key: 'w', rangeEnd: 'x' });
+    const seen = await watched(cluster, cluster.newClient('watcher'), { key: 'w', rangeEnd: 'x' });
     const expected: number[] = [];
     for (let life = 0; life < 4; life++) {
-      for (let i = 0; i < 5; i++) expected.push(await put(client, `w${i}`, 'v'));
-      // At once, so that some were not delivered.
+      for (let i = 0; i < 5; i++) {
+        if (i === 3) cluster.network.cut('m1', 'watcher');
+        expected.push(await put(client, `w${i}`, 'v'));
+      }
+      assert.ok(seen.revisions.length < expected.length, 'some events are not delivered');
       await restart(cluster);
+      cluster.network.heal();
+      await until(cluster, () => seen.revisions.length >= expected.length);
     }
-    await until(cluster, () => seen.revisions.length >= expected.length);
     await cluster.sleep(SECOND_MS);
     assert.deepEqual(seen.revisions, expected);
     assert.equal(seen.end, undefined);

@@ -23,9 +23,14 @@ test('a thousand clients watch a key, the cluster sees one', () =>
     assert.equal(proxied.figure('etcd_grpc_proxy_watchers_coalescing_total'), CLIENTS - 1);
     const written: number[] = [];
     for (let life = 0; life < 3; life++) {
-      for (let i = 0; i < 5; i++) written.push(await put(direct, 'k', 'v'));
-      // At once, so that some were not delivered.
+      for (let i = 0; i < 5; i++) {
+        if (i === 3) cluster.network.cut('m1', 'proxy');
+        written.push(await put(direct, 'k', 'v'));
+      }
+      assert.ok(watches[0].revisions.length < written.length, 'some events are not delivered');
       await restart(cluster);
+      cluster.network.heal();
+      await until(cluster, () => watches[0].revisions.length >= written.length);
     }
     await until(cluster, () =>
       watches.every(({ revisions }) => revisions.length >= written.length),

@@ -172,3 +172,30 @@ scenario('an expired token ends the stream instead of its watches', 1, async (cl
   const { revision } = await client.kv.put('k', 'v');
   assert.equal((await watch[Symbol.asyncIterator]().next()).value.revision, revision);
 });
+
+/** Returns a function that requests progress for an idle watch through the proxy, and collects the responses. */
+async function idleWatch(cluster: ClientCluster) {
+  const stream = openStream(await proxyClient(cluster));
+  stream.send({ createRequest: newWatchCreateRequest({ key: 'idle' }) });
+  await cluster.until(() => stream.responses.length > 0);
+  return async () => {
+    stream.responses.length = 0;
+    stream.send({ progressRequest: newWatchProgressRequest() });
+    await cluster.sleep(3000);
+    return stream.responses.map(({ header }) => header.revision);
+  };
+}
+
+scenario('an idle watch reports progress after a time without a leader', 3, async (cluster) => {
+  const progress = await idleWatch(cluster);
+  for (const { name } of cluster.members) cluster.cutOff(name, 10_000);
+  await cluster.sleep(20_000);
+  assert.deepEqual(await progress(), [1]);
+});
+
+scenario('the progress of a new watch waits for a slow member', 1, async (cluster, client) => {
+  const progress = await idleWatch(cluster);
+  const { revision } = await client.kv.put('other', 'v');
+  cluster.inject(cluster.leader(), 'frozen', 1000);
+  assert.deepEqual(await progress(), [revision]);
+});
