@@ -66,9 +66,10 @@ if (IS_MEASURED) {
     assert.ok(3 * calls < defaultCalls, `${calls} and ${defaultCalls}`);
   });
 
-  test('Turbofan compiles a function later, but does', () => {
+  test('Turbofan compiles a function as late as it does by default on Node.js 26', () => {
     const [calls, defaultCalls] = withAndWithout('count-for-turbofan', callsUntil('Turbofan'));
-    assert.ok(calls > 1.5 * defaultCalls && calls < 100_000, `${calls} and ${defaultCalls}`);
+    const expectedRatio = process.versions.v8.startsWith('13.') ? '1.6' : '1.0';
+    assert.equal((calls / defaultCalls).toFixed(1), expectedRatio);
   });
 
   for (const [omitted, trace, line] of [
