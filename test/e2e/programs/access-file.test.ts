@@ -136,7 +136,7 @@ test('following the advice gives a password to a user that was created without o
   await auth.userAdd({ name: 'root', options: { noPassword: true } });
   const unchecked = apply(root);
   await unchecked.output();
-  assert.match(unchecked.stderr, /"etcdctl user delete" and apply the file again/);
+  assert.match(unchecked.stderr, /only if its user was created without a password, .* delete/);
   await ctl('user delete root').output();
   await apply(`${root}, u: {}`).output();
   await auth.authEnable();
@@ -146,4 +146,17 @@ test('following the advice gives a password to a user that was created without o
   await ctl(`${login}user delete u`).output();
   await apply(user, login).output();
   await auth.authenticate({ name: 'u', password: 'pw' });
+});
+
+test('while authentication is disabled, the advice sets the password of an ordinary user', async (t) => {
+  const { ctl, auth } = await startApply(t);
+  const path = join(temporaryFolder(t, 'access'), 'password');
+  writeFileSync(path, 'new');
+  await auth.userAdd({ name: 'root', password: 'old' });
+  const run = ctl('auth apply - --yes', `users: {root: {roles: [root], password-file: "${path}"}}`);
+  await run.output();
+  assert.match(run.stderr, /stay as they are; to change one now, run "etcdctl user passwd"/);
+  await ctl('user passwd root --interactive=false', 'new\n').output();
+  await auth.authEnable();
+  await auth.authenticate({ name: 'root', password: 'new' });
 });

@@ -94,9 +94,11 @@ function disabledAuthWarnings({ cluster, file }: PlanInput): string[] {
     .filter(([name, { password }]) => password !== undefined && cluster.users.has(name))
     .map(([name]) => quote(name));
   if (unchecked.length > 0) {
-    // `user passwd` reports success for a user that was created without a password, and has no effect.
+    // Only a login shows whether a user has a password, so nothing here justifies a deletion.
+    const advice =
+      'to change one now, run "etcdctl user passwd"; only if its user was created without a password, that has no effect, and you must delete the user and apply the file again';
     warnings.push(
-      `passwords cannot be compared while authentication is disabled, so those of ${unchecked.join(', ')} stay as they are; to set one now, delete its user with "etcdctl user delete" and apply the file again`,
+      `passwords cannot be compared while authentication is disabled, so those of ${unchecked.join(', ')} stay as they are; ${advice}`,
     );
   }
   return warnings;
