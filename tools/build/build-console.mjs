@@ -30,6 +30,16 @@ const WITHOUT_UNUSED_CLASSES = {
     onResolve({ filter: /^\.\/counter\.js$/ }, ({ path, importer }) =>
       /keyspace.kv\.ts$/.test(importer) ? { path, namespace } : undefined,
     );
+    // Rollback looks up leases, but nothing opens a session.
+    onResolve({ filter: /\/keyspace\/session\.js$/ }, ({ path, importer, resolveDir }) =>
+      /core-scope\.ts$/.test(importer)
+        ? { path, namespace: 'no-session', pluginData: resolveDir }
+        : undefined,
+    );
+    onLoad({ filter: /^/, namespace: 'no-session' }, ({ path, pluginData: resolveDir }) => ({
+      contents: `export * from '${path}'; export let openSession, keepAliveResponses, SESSION_CHECKS;`,
+      resolveDir,
+    }));
     // Only the lookup of an error's `compactRevision` needs the resuming watcher. The console never shows it.
     onResolve({ filter: /\/streams\/next-event\.js$/ }, ({ path, importer }) =>
       /keyspace.reads\.ts$/.test(importer) ? { path, namespace: 'no-lookup' } : undefined,
