@@ -5,10 +5,12 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { type KeyValue, rangeOfPrefix } from '../../data/store.js';
 import { keyText, visible } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
+import { keyLabel } from '../../format/tenant-key.js';
 import { isSecret } from '../../format/value-text.js';
 import { useApp } from '../../ui/context.js';
 import { Button, ErrorText, Field } from '../../ui/controls.js';
 import { useTask } from '../../ui/hooks.js';
+import { KeyName } from '../../ui/key-name.js';
 import { moveFocus } from './key-list.js';
 
 type Excerpt = readonly [before: string, match: string, after: string];
@@ -41,10 +43,11 @@ function excerptOf(text: string, pattern: RegExp, context: number): Excerpt | un
 }
 
 function matchOf({ key, value }: KeyValue, pattern: RegExp): Match[] {
-  const inKey = excerptOf(keyText(key), pattern, Infinity);
+  const inKey = excerptOf(keyLabel(key).text, pattern, Infinity);
   const inValue =
     value.length > 0 ? excerptOf(UTF8.decode(value), pattern, CONTEXT_CHARACTERS) : undefined;
-  if (!inKey && !inValue) return [];
+  // The stored prefix of a tenant's key is not shown, but can match too.
+  if (!inKey && !inValue && !pattern.test(keyText(key))) return [];
   return [{ key, inKey, inValue: inValue && !isSecret(value) ? inValue : undefined }];
 }
 
@@ -132,7 +135,7 @@ export function KeySearch(): VNode {
               href={link({ key, change: undefined })}
               aria-current={key === place.key || undefined}
             >
-              {inKey ? marked(inKey) : keyText(key)}
+              <KeyName name={key}>{inKey && marked(inKey)}</KeyName>
               {inValue && <small>{marked(inValue)}</small>}
             </a>
           </li>
