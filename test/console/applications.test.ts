@@ -119,6 +119,56 @@ const CASES = {
     await registration.close();
   },
 
+  async "a search shows a tenant's name, and still finds a stored key"({ page, shop }) {
+    await shop.kv.put('/color', 'teal');
+    await page.go('#keys?in=__tenants/');
+    await page.click('button', 'Search');
+    await page.click('[name=values]');
+    for (const [text, marks] of [
+      ['col', ['col']],
+      ['teal', ['teal']],
+      ['keys//col', []],
+    ]) {
+      await page.type('.finder input', text);
+      await page.click('button', 'Find');
+      await page.read('output', '1 match');
+      assert.match(await page.read('.matches a'), /^tenant shop \/color(\s+teal)?$/);
+      assert.deepEqual(await page.readAll('.matches mark'), marks);
+    }
+    await shop.kv.delete('/color');
+  },
+
+  async 'a poll lists all new leases, although it reads only some'({ page, root }) {
+    await page.go('#leases?key=abc0');
+    await page.read('.empty', 'No lease matches');
+    const ids = Array.from({ length: 40 }, (_, i) => BigInt(0xabc000 + i));
+    await Promise.all(ids.map((id) => root.rpc.lease.leaseGrant({ id, ttl: 600 })));
+    await page.read('main h2', '40 of');
+    assert.equal((await page.readAll('.leases tbody tr')).length, 40);
+    assert.match(await page.read('.leases tbody tr', 'abc000'), /left of 10 min/);
+    assert.match(await page.read('.leases tbody tr', 'abc027'), /^abc027\s+Loading…\s*$/);
+    await page.assertAccessible();
+    await Promise.all(ids.map((id) => root.rpc.lease.leaseRevoke({ id })));
+  },
+
+  async 'Revoke shows the keys that the lease has now'({ page, root }) {
+    const { id } = await root.rpc.lease.leaseGrant({ id: 0xdef000n, ttl: 600 });
+    await page.go('#leases?key=def000');
+    await page.read('.leases tbody tr', 'def000');
+    await setHidden(page, true);
+    try {
+      await root.kv.put('/late/def000', '', { lease: id });
+      await page.clickInRow('.leases', 'def000', 'Revoke');
+      assert.match(await page.read('dialog', 'This deletes'), /1 attached key.*def000 Holder/s);
+      await page.click('dialog button', 'Cancel');
+      await root.rpc.lease.leaseRevoke({ id });
+      await page.clickInRow('.leases', 'def000', 'Revoke');
+      await page.read('.notice', 'Lease def000 has expired or was revoked');
+    } finally {
+      await setHidden(page, false);
+    }
+  },
+
   async 'a rename takes about one more request per conflict'({ page, root }) {
     await preview(page, 'Rename', '/busy/', '/calm/');
     let writes = 0;

@@ -35,6 +35,24 @@ async function undoInAnotherHistory(url: string, store: Store): Promise<void> {
   assert.deepEqual(values, ['revision 2', 'revision 3']);
 }
 
+async function leasePolls(url: string, store: Store, requests: () => number): Promise<void> {
+  const { LeaseList } = await import('../../src/console/data/lease-list.js');
+  const list = new LeaseList(store);
+  const ids = Array.from({ length: 25 }, (_, i) => 0xabc000 + i);
+  for (const ID of ids) await ask(url, 'lease/grant', { ID, TTL: 600 });
+  const poll = async () => {
+    const before = requests();
+    const query = { filter: 'abc0', limit: 50, searchedMax: 0, isQuick: true, isPoll: true };
+    const { leases, unread } = await list.find(query, signal);
+    return { read: leases.length, unread: unread.length, requests: requests() - before };
+  };
+  assert.deepEqual(await poll(), { read: 10, unread: 15, requests: 10 });
+  assert.deepEqual(await poll(), { read: 20, unread: 5, requests: 20 });
+  assert.deepEqual(await poll(), { read: 25, unread: 0, requests: 15 });
+  assert.deepEqual(await poll(), { read: 25, unread: 0, requests: 10 });
+  for (const ID of ids) await ask(url, 'lease/revoke', { ID });
+}
+
 async function leaseSearch(url: string, store: Store, requests: () => number): Promise<void> {
   const { LeaseList } = await import('../../src/console/data/lease-list.js');
   const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
@@ -136,6 +154,9 @@ test("the console's data layer", async (t) => {
 
   await t.test('Undo of a prefix delete writes nothing from another history', () =>
     undoInAnotherHistory(clientUrl, store),
+  );
+  await t.test('a poll reads at most ten new leases and ten others', () =>
+    leasePolls(clientUrl, store, timeToLiveRequests),
   );
   await t.test('a lease is found by any part of a key, within limits', () =>
     leaseSearch(clientUrl, store, timeToLiveRequests),

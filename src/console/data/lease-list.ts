@@ -18,7 +18,7 @@ export interface LeaseQuery {
   readonly searchedMax: number;
   /** If an ID or the start of a key matches, returns that without searching further. */
   readonly isQuick: boolean;
-  /** Reads the new leases and a few others, and reuses what is known of the rest. */
+  /** Reads a few new leases and a few others, and reuses what is known of the rest. */
   readonly isPoll?: boolean;
 }
 
@@ -29,6 +29,8 @@ export interface LeaseMatches {
   readonly unsearched: number;
   /** The keys that match come first in each. */
   readonly leases: readonly Lease[];
+  /** The IDs of further leases to show, which a poll has left to the next ones. */
+  readonly unread: readonly string[];
 }
 
 interface KnownLease extends Lease {
@@ -80,7 +82,8 @@ export class LeaseList {
     }
     const matching = ids.filter((id) => found.has(id));
     const shown = matching.slice(0, limit);
-    await Promise.all((isPoll ? this.dueOf(shown) : shown).map((id) => this.read(id, signal)));
+    const due = isPoll ? this.dueOf(shown) : shown;
+    await Promise.all(due.map((id) => this.read(id, signal)));
     const leases = shown
       .flatMap((id) => this.known.get(id) ?? [])
       .map((lease) => ({
@@ -92,6 +95,7 @@ export class LeaseList {
       matching: matching.length,
       unsearched: others.length - searched,
       leases,
+      unread: shown.filter((id) => !this.known.has(id) && !due.includes(id)),
     };
   }
 
@@ -106,9 +110,12 @@ export class LeaseList {
       if (!live.has(id) || (!isPoll && !hasFreshKeys(lease))) this.known.delete(id);
   }
 
+  /** Clients can grant leases faster than a poll may read them, so the new ones have their own limit. */
   private dueOf(ids: readonly string[]): string[] {
     const stalest = stalestFirst(ids, (id) => this.known.get(id));
-    return stalest.filter((id, i) => i < LEASES_PER_POLL || !this.known.has(id));
+    return [false, true].flatMap((isKnown) =>
+      stalest.filter((id) => this.known.has(id) === isKnown).slice(0, LEASES_PER_POLL),
+    );
   }
 
   /** The ranges of adjacent keys that match, or undefined if there are too many keys to list. */

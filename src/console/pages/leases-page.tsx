@@ -5,11 +5,11 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { hexOf } from '../data/cluster.js';
 import { isDenied } from '../data/gateway.js';
 import { LeaseList } from '../data/lease-list.js';
-import { type Lease, leaseText, secondsLeft } from '../data/leases.js';
+import { type Lease, leaseText, readLease, secondsLeft } from '../data/leases.js';
 import { type LockPlace, readLockPlaces } from '../data/lock-places.js';
 import { keyText } from '../format/bytes.js';
 import { countOf, countText } from '../format/quantities.js';
-import { type Dialog, useApp } from '../ui/context.js';
+import { type App, type Dialog, useApp } from '../ui/context.js';
 import { Action, Badge, Bar, Button, Empty, Page, Pending, Table } from '../ui/controls.js';
 import { useInterval, useLoad, useVersion } from '../ui/hooks.js';
 import { KeyName } from '../ui/key-name.js';
@@ -67,6 +67,7 @@ function Leases(): VNode {
     matching: count = 0,
     unsearched = 0,
     leases = [],
+    unread = [],
     places = new Map(),
     filter,
   } = loaded.value ?? {};
@@ -111,6 +112,9 @@ function Leases(): VNode {
             {leases.map((lease) => (
               <LeaseRow key={lease.id} lease={lease} places={places} />
             ))}
+            {unread.map((id) => (
+              <UnreadRow key={id} id={id} />
+            ))}
           </Table>
           {count > limit && (
             <Button onClick={() => setLimit(limit + PAGE_LEASES)}>
@@ -134,10 +138,24 @@ function Leases(): VNode {
   );
 }
 
-function LeaseRow({ lease, places }: { lease: Lease; places: Places }): VNode {
-  const { gateway, session } = useApp();
-  const { id, keys, grantedSeconds } = lease;
-  const revoke = (): Dialog => ({
+/** The keys in a row can be old, so the confirmation reads them again. */
+function previewRevoke(app: App, id: string): Dialog {
+  return {
+    title: `Revoke lease ${hexOf(id)}`,
+    body: 'Reading the attached keys.',
+    verb: 'Preview',
+    kind: 'read',
+    isImmediate: true,
+    run: async (_form, { signal }) => {
+      const lease = await readLease(app.gateway, id, signal, true);
+      if (lease === undefined) return `Lease ${hexOf(id)} has expired or was revoked.`;
+      return revoke(app, lease, await readLockPlaces(app.store, [lease], signal));
+    },
+  };
+}
+
+function revoke({ gateway }: App, { id, keys }: Lease, places: Places): Dialog {
+  return {
     title: `Revoke lease ${hexOf(id)}`,
     body: (
       <>
@@ -154,7 +172,12 @@ function LeaseRow({ lease, places }: { lease: Lease; places: Places }): VNode {
       await gateway.call('lease/revoke', { ID: id }, signal);
       return `Revoked lease ${hexOf(id)}.`;
     },
-  });
+  };
+}
+
+function LeaseRow({ lease, places }: { lease: Lease; places: Places }): VNode {
+  const app = useApp();
+  const { id, keys, grantedSeconds } = lease;
   return (
     <tr>
       <td>
@@ -172,9 +195,22 @@ function LeaseRow({ lease, places }: { lease: Lease; places: Places }): VNode {
         )}
       </td>
       <td class="row-actions">
-        {keys.every((from) => session.writable.covers({ from })) && (
-          <Action dialog={revoke}>Revoke</Action>
+        {keys.every((from) => app.session.writable.covers({ from })) && (
+          <Action dialog={() => previewRevoke(app, id)}>Revoke</Action>
         )}
+      </td>
+    </tr>
+  );
+}
+
+function UnreadRow({ id }: { id: string }): VNode {
+  return (
+    <tr>
+      <td>
+        <code>{hexOf(id)}</code>
+      </td>
+      <td class="quiet" colSpan={3}>
+        Loading…
       </td>
     </tr>
   );
