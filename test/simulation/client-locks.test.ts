@@ -1,6 +1,7 @@
 // Exclusion, timeouts and loss of locks and leaderships, in the client and in the server's services.
 
 import assert from 'node:assert/strict';
+import { inspect } from 'node:util';
 import { Code } from '../../src/base/errors.js';
 import {
   type Client,
@@ -156,6 +157,12 @@ scenario("a timeout behind the session's own lock says so", 1, async (_cluster, 
   const session = await client.openSession();
   await client.lock('job', { session });
   await assert.rejects(client.lock('job', { session, timeoutMs }), timeout(/not reentrant/));
+});
+
+scenario('Node.js prints the hint with the error', 1, async (_cluster, client) => {
+  await client.lock('job');
+  const error = await client.lock('job', { timeoutMs }).catch((cause) => cause);
+  assert.match(inspect(error), /hint: 'another holder did not release "job\/"/);
 });
 
 scenario('a timeout without a response blames no holder', 1, async (cluster, client) => {
