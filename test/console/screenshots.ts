@@ -43,6 +43,8 @@ test('screenshots', async (t) => {
   };
   await page.show(DESK);
   await saveAll('empty');
+  // The Access page must load again to see the new user root.
+  await page.go('#overview');
   await populate(stage);
   await page.show({ ...DESK, height: 780 });
   await page.go('#keys?in=/registry/&key=/registry/deployments/shop/web&change=20');
