@@ -107,6 +107,7 @@ test('metrics are those of 3.7.3', { skip }, async (t) => {
     assert.ok(own.delete('etcd_disk_repairs'));
     assert.ok(own.delete('etcd_server_release'));
     assert.ok(own.delete('etcd_server_max_learners'));
+    assert.ok(own.delete('etcd_server_avoids_leadership'));
     assert.ok(own.delete('etcd_server_wal_lag_entries'));
     assert.deepEqual(own, real);
   });
