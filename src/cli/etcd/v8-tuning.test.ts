@@ -36,7 +36,7 @@ const callsUntil = (tier) => `
 
 test('the tiering flags print nothing, and are set only on measured versions of V8', () => {
   const count = 'console.log(String(flags.length));';
-  assert.equal(outputOf(count), IS_MEASURED ? '6\n' : '0\n');
+  assert.equal(outputOf(count), IS_MEASURED ? '7\n' : '0\n');
   for (const versions of [
     "{ v8: '14.7.1' }",
     "{ v8: '13.6.1', bun: '1' }",
@@ -84,9 +84,11 @@ if (IS_MEASURED) {
   }
 
   // The number of threads shows only in timing. V8 derives this tag from the flags that differ from their defaults.
-  test('the limit on Maglev threads changes the configuration of V8', () => {
-    const script = 'console.log(String(v8.cachedDataVersionTag()));';
-    const [tag, defaultTag] = withAndWithout('max-threads', script);
-    assert.notEqual(tag, defaultTag);
-  });
+  for (const compiler of ['maglev', 'turbofan']) {
+    test(`the limit on ${compiler} threads changes the configuration of V8`, () => {
+      const script = 'console.log(String(v8.cachedDataVersionTag()));';
+      const [tag, defaultTag] = withAndWithout(`${compiler}-max-threads`, script);
+      assert.notEqual(tag, defaultTag);
+    });
+  }
 }
