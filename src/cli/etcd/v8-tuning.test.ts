@@ -36,7 +36,7 @@ const callsUntil = (tier) => `
 
 test('the tiering flags print nothing, and are set only on measured versions of V8', () => {
   const count = 'console.log(String(flags.length));';
-  assert.equal(outputOf(count), IS_MEASURED ? '7\n' : '0\n');
+  assert.equal(outputOf(count), IS_MEASURED ? '8\n' : '0\n');
   for (const versions of [
     "{ v8: '14.7.1' }",
     "{ v8: '13.6.1', bun: '1' }",
@@ -82,6 +82,16 @@ if (IS_MEASURED) {
       assert.match(outputOf(callsUntil('Maglev'), { nodeFlags, omitted }), line);
     });
   }
+
+  test('Turbofan does not compile a running loop', () => {
+    const script = `
+      function hot() { for (let i = 0; i < 1e6; i++) if (i % 1000 === 0) %FinalizeOptimization(); }
+      hot();`;
+    const nodeFlags = ['--concurrent-recompilation', '--use-osr', '--trace-opt'];
+    const line = /JSFunction hot .*TURBOFAN.* OSR/;
+    assert.doesNotMatch(outputOf(script, { nodeFlags }), line);
+    assert.match(outputOf(script, { nodeFlags, omitted: 'osr-from' }), line);
+  });
 
   // The number of threads shows only in timing. V8 derives this tag from the flags that differ from their defaults.
   for (const compiler of ['maglev', 'turbofan']) {
