@@ -26,7 +26,7 @@ function worldOf({ count = COUNT, sizeBytes = 1000, lookUs = 500, between = () =
 
 /** Counts the backend's calls. `isCached` gets the counts so far. */
 function observe({ backend }, isCached = (_counts) => true) {
-  const counts = { lookups: 0, scans: 0, scanned: 0, fetched: 0, coldReads: 0 };
+  const counts = { lookups: 0, scans: 0, scanned: 0, longestScan: 0, fetched: 0, coldReads: 0 };
   const prototype = Object.getPrototypeOf(backend);
   backend.isFileCached = () => isCached(counts);
   backend.getRevision = (main, sub, ...rest) => {
@@ -36,9 +36,11 @@ function observe({ backend }, isCached = (_counts) => true) {
   };
   backend.scanRevisions = (from, end, visit, isOnePass) => {
     counts.scans++;
+    const scannedBefore = counts.scanned;
     const counted = (...record) => {
       if (!isCached(counts)) counts.coldReads++;
       counts.scanned++;
+      counts.longestScan = Math.max(counts.longestScan, counts.scanned - scannedBefore);
       return visit(...record);
     };
     prototype.scanRevisions.call(backend, from, end, counted, isOnePass);
@@ -98,6 +100,18 @@ test('one scan reads the keys of large transactions, and passes over small recor
   const counts = observe(world);
   assert.equal(world.texts('k', 'l').length, 1000);
   assert.ok(counts.scans === 1 && counts.lookups < 20, JSON.stringify(counts));
+});
+
+test('a scan ends with its slice, among the rows of the list and among other records', () => {
+  const others = Array.from({ length: 100 }, (_, i) =>
+    newRequestOp({ requestPut: newPutRequest({ key: `o${i}` }) }),
+  );
+  for (const between of [() => {}, (world) => world.txn(newTxnRequest({ success: others }))]) {
+    const world = worldOf({ count: 200, sizeBytes: 2000, between });
+    const counts = observe(world);
+    assert.equal(world.texts('k', 'l').length, 200);
+    assert.ok(counts.scans > 0 && counts.longestScan <= 64, JSON.stringify(counts));
+  }
 });
 
 test('a scan ends where the revisions become distant', () => {
