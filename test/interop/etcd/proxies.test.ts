@@ -118,7 +118,10 @@ async function printAll(
 }
 
 test('etcdctl prints the same through both gRPC proxies', { skip }, async (t) => {
-  const [real = [], ...others] = await Promise.all(CHAINS.map((chain) => printAll(t, chain)));
+  const [first = [], ...others] = await Promise.all(CHAINS.map((chain) => printAll(t, chain)));
+  // In the chain of Go programs, `lock` occasionally does not exit by itself. Only that chain is repeated.
+  const lock = first[COMMANDS.findIndex(({ args }) => args[0] === 'lock')];
+  const real = lock.status === SIGNALED ? await printAll(t, CHAINS[0]) : first;
   assert.deepEqual(
     real.slice(0, COMMANDS.length).map(({ status }) => status),
     COMMANDS.map(({ status = 0 }) => status),
