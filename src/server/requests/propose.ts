@@ -61,7 +61,6 @@ interface Submitted extends Write {
   readonly request: Proposal;
   readonly answer: Answer;
   readonly caller: ProposalCaller | undefined;
-  readonly sinceUs: number;
 }
 
 interface Waiter {

@@ -40,7 +40,8 @@ export interface Write {
   readonly sizeBytes: number;
   /** The caller's; Infinity if it has none. */
   readonly deadlineUs: number;
-  /** Its arrival, on the running clock. */
+  /** Its arrival, on the real clock and on the running clock. */
+  readonly sinceUs: number;
   readonly runningSinceUs: number;
 }
 
@@ -93,10 +94,10 @@ export class WriteAdmission<Item extends Write> {
 
   /** HOT: bench/load put. A write with priority precedes all queued writes that have none. */
   submit(write: Item, hasPriority: boolean): void {
-    const nowUs = this.ports.nowUs();
+    const nowUs = write.sinceUs;
     const source = write.caller?.source;
     if (write.deadlineUs <= nowUs) this.batch.fail(write, DEADLINE_EXCEEDED);
-    else if (source === undefined || (this.queuedCount === 0 && this.hasRoom()))
+    else if (source === undefined || (this.queuedCount === 0 && this.hasRoom(nowUs)))
       this.batch.add(write);
     else if (hasPriority) this.priorityWrites.add(source, write);
     else if (this.rejects(source, write.deadlineUs)) this.batch.fail(write, Errors.tooManyRequests);
@@ -124,7 +125,9 @@ export class WriteAdmission<Item extends Write> {
 
   /** Moves queued writes to the next batch while the window has space. */
   fill(): void {
-    while (this.queuedCount > 0 && this.hasRoom()) this.addNext();
+    if (this.queuedCount === 0) return;
+    const nowUs = this.ports.nowUs();
+    while (this.queuedCount > 0 && this.hasRoom(nowUs)) this.addNext();
     if (this.queuedCount === 0) return;
     // Across a slow disk or link, no other event would let the window grow.
     this.fillTimer ??= this.ports.timers.after(WINDOW_GROWTH_MS, () => {
@@ -181,8 +184,8 @@ export class WriteAdmission<Item extends Write> {
     this.writes.dropAll(() => Errors.stopped);
   }
 
-  private hasRoom(): boolean {
-    return this.window.hasRoom(this.batch.count(), this.batch.sizeBytes(), this.ports.nowUs());
+  private hasRoom(nowUs: number): boolean {
+    return this.window.hasRoom(this.batch.count(), this.batch.sizeBytes(), nowUs);
   }
 
   private addNext(): void {
