@@ -7,6 +7,7 @@ import { restoreAdvice } from './recovery-checks.js';
 import { labelOf, NO_METRICS, notChecked, secondsText } from './wording.js';
 
 const BACKUP_LAG_SECONDS = 60;
+const STALE_CHECK_SECONDS = 30;
 /** A lost timeline is a warning for this long. After that, and for lost objects, it is advice. */
 const LOSS_WARNING_SECONDS = 3600;
 
@@ -22,11 +23,11 @@ export function uploaderOf<Member extends Pick<MemberFacts, 'metrics'>>(
 export function backup({ members, nowMs }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
   const uploader = uploaderOf(members);
-  if (uploader === undefined) return upload(members);
+  if (uploader === undefined) return upload(members, nowMs);
   const problems = baseProblems(uploader);
   return [
     ...problems,
-    ...upload(members).filter(({ severity }) => severity !== 'ok' || problems.length === 0),
+    ...upload(members, nowMs).filter(({ severity }) => severity !== 'ok' || problems.length === 0),
     ...losses(uploader, nowMs),
     ...heldTimelines(uploader, members),
   ];
@@ -63,7 +64,7 @@ function baseProblems(uploader: MemberFacts): Observation[] {
   ];
 }
 
-function upload(members: readonly MemberFacts[]): Observation[] {
+function upload(members: readonly MemberFacts[], nowMs: number): Observation[] {
   const source = urlsOf(servingVoters(members).slice(0, 1));
   const commands = [`etcdctl snapshot save backup.db --endpoints ${source}`];
   const uploader = uploaderOf(members);
@@ -92,9 +93,10 @@ function upload(members: readonly MemberFacts[]): Observation[] {
       const failure = `${labelOf(uploader)} has failed to back up since it started.`;
       return [{ severity: 'warning', message: failure, ...advice }];
     }
-    if (!revision) return [{ severity: 'ok', message }];
+    const state = staleCheckText(uploader, nowMs) ?? message;
+    if (!revision) return [{ severity: 'ok', message: state }];
     const how = read(uploader, 'restorable_verified') ? 'read back' : 'listed, but not read back,';
-    return [{ severity: 'ok', message: `${message} It was ${how} up to revision ${revision}.` }];
+    return [{ severity: 'ok', message: `${state} It was ${how} up to revision ${revision}.` }];
   }
   if (members.some(({ isUp, metrics }) => isUp && metrics === undefined)) {
     return notChecked(
@@ -112,6 +114,15 @@ function upload(members: readonly MemberFacts[]): Observation[] {
       commands,
     },
   ];
+}
+
+/** An idle member lists the archive only every few minutes. */
+function staleCheckText(uploader: MemberFacts, nowMs: number): string | undefined {
+  const checkedSeconds = read(uploader, 'last_success_timestamp_seconds');
+  if (!checkedSeconds || read(uploader, 'lag_seconds')) return undefined;
+  const ageSeconds = Math.floor(nowMs / 1000 - checkedSeconds);
+  if (ageSeconds < STALE_CHECK_SECONDS) return undefined;
+  return `The backup was complete at its last check, ${secondsText(ageSeconds)} ago.`;
 }
 
 function urlOf(label = ''): string {

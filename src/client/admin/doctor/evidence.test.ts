@@ -269,3 +269,10 @@ test('live data that fills the quota needs a higher one, also while the alarmed 
   const { commands } = await findingsOf([DOWN, up, up], usageOf(9e8, 5e7));
   assert.match(commands, /--quota-backend-bytes/);
 });
+
+test('the backup check says when an idle member last saw the archive', async () => {
+  const text = 'etcd_backup_active 1\netcd_backup_last_success_timestamp_seconds 1000\n';
+  const messageAt = async (nowMs) => (await findingsOf([{ text }], { nowMs })).backup.message;
+  assert.equal(await messageAt(1_029_000), 'The backup is 0s behind.');
+  assert.equal(await messageAt(1_030_000), 'The backup was complete at its last check, 30s ago.');
+});
