@@ -1,6 +1,7 @@
 // `etcdutl recover --in-place` and `etcdctl member join`, after which no flag of a member changes.
 
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import {
   headerOf,
   IN_PLACE,
@@ -50,13 +51,26 @@ for (const wal of ['', '--wal-dir=wal']) {
   });
 }
 
+story('old data needs its old WAL from another volume, not the current one', async (stage) => {
+  const [a] = await lostCluster(stage, '--wal-dir=wal');
+  const kept = keptIn(await recoverInPlace(a, 'data --wal-dir=wal'));
+  await a.run('etcdctl del late');
+  await a.stop();
+  const oldWal = `wal/${basename(kept)}`;
+  a.machine.move(`${kept}/member/wal`, oldWal);
+  const advice = new RegExp(`,WAL_DIR/${basename(kept)}\\.`);
+  await assertChangesNothing(a, `etcdutl recover ${kept}`, advice);
+  await recoverInPlace(a, `${kept},${oldWal} --wal-dir=wal`);
+  assert.equal(await a.get('late'), 'on-two');
+});
+
 story('a repeated command changes nothing, and other sources need the old data', async (stage) => {
   const [a, b] = await lostCluster(stage);
   const kept = keptIn(await a.run(`${IN_PLACE} early.db`));
   const before = a.machine.fingerprint('data');
   assert.equal(keptIn(await a.run(`${IN_PLACE} early.db`)), kept);
   assert.equal(a.machine.fingerprint('data'), before);
-  await assertChangesNothing(a, IN_PLACE, new RegExp(`old data as the source: ${kept}`));
+  await assertChangesNothing(a, IN_PLACE, new RegExp(`same sources.*old data instead: ${kept}`));
   await assertChangesNothing(a, `etcdutl recover --in-place ${kept}`, /set --data-dir/);
   await recoverInPlace(a, kept);
   assert.equal(await b.run(joinLine(a)), await b.run(joinLine(a)));

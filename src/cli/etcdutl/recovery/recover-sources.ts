@@ -1,6 +1,6 @@
 // Opens and locks the sources that the command line of `recover` names.
 
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import type { Disk, DiskFile, Host } from '../../../host/host.js';
 import { BackupError } from '../../../host/object-store.js';
 import { type Archive, readHistories } from '../../../restore/archive-reader.js';
@@ -14,6 +14,7 @@ import {
   holdsWal,
   memberPaths,
 } from '../../../storage/datadir.js';
+import { QUARANTINE } from '../../../storage/volume-entries.js';
 import { Failure } from '../../command/failure.js';
 import { goalOf, openArchive, warnOfReplaced } from '../backup-source.js';
 import type { Call } from '../call.js';
@@ -117,10 +118,12 @@ export class SourceReader {
         database: await this.unpacked(database, progress),
       });
     if (holdsWal(host.disk, walDir)) return readDirectory(name, directory);
+    // Old files that were moved aside have their WAL in a directory of the same name.
+    const ownWal = QUARANTINE.test(basename(dataDir)) ? `WAL_DIR/${basename(dataDir)}` : 'WAL_DIR';
     throw new BackupError(
       database === undefined
         ? 'it has no member/snap/db and no WAL; pass a data directory, a snapshot file, or a backup as a file://, s3:// or azblob:// URL'
-        : `there is no WAL in ${walDir}. If the member has --wal-dir, pass ${dataDir},WAL_DIR. If the WAL is lost, pass ${dbPath}`,
+        : `there is no WAL in ${walDir}. If the member has --wal-dir, pass ${dataDir},${ownWal}. If the WAL is lost, pass ${dbPath}`,
     );
   }
 

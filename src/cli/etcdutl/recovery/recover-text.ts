@@ -38,7 +38,7 @@ const BACKUP_ADVICE = {
   competes:
     'If the members have a --backup-url that accepted the replaced cluster, they add a timeline to it. That archive was not a source, so a restore needs --timeline until you release the earlier ones with etcdutl backup release. If it rejected that cluster, give them a new one.',
   'no-archive':
-    'If the members have a --backup-url, give them a new one: the old archive was not a source, and accepts no uploads from this cluster. To continue it, recover with its URL as a source and --continue-backup.',
+    "If the members have a --backup-url, give them a new one: the old archive was not a source, and accepts no uploads from this cluster. To continue it, recover with its URL as a source and --continue-backup. That takes the archive's data if it is newer, so it undoes a restore to an earlier state.",
   clone:
     'Give the members a new --backup-url. No source lists a member with this peer URL, so this cluster may be a clone, and the old archive accepts no uploads from it. If it is not a clone, you can instead repeat this command with --in-place --continue-backup before step 1.',
 };

@@ -180,11 +180,8 @@ class Recovery {
     const kept = swap.keptDirectories(record).join();
     if (record.recovery.argumentsCrc !== argumentsCrc) {
       if (kept === '') return false;
-      const sources = record.recovery.usedOldData
-        ? `its old data as the source: ${kept}`
-        : `the same sources as before. The data that it replaced is in ${kept}`;
       throw failure(
-        `${state}. To recover it again, pass --data-dir ${paths.dataDir}, and ${sources}`,
+        `${state}. To recover it again, pass --data-dir ${paths.dataDir}, and the same sources as before. If this directory was one of them, pass its old data instead: ${kept}`,
       );
     }
     this.hasLoss = record.recovery.hasLoss;
