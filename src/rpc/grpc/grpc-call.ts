@@ -48,7 +48,7 @@ import type {
 } from '../server-call.js';
 import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
 import type { RejectionTrailers } from './rejection-trailers.js';
-import type { ConnectionIntake, LargeRequest } from './request-intake.js';
+import type { ConnectionIntake, FlowIntake, LargeRequest } from './request-intake.js';
 import { TailSender } from './tail-sender.js';
 
 /** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
@@ -299,7 +299,7 @@ export class Http2ServerCall
   }
 
   protected onEnded(): void {
-    if (this.large !== undefined) this.session.intake.end(this.large);
+    if (this.large !== undefined) this.intake.end(this.large);
     this.tail?.cancel();
     this.inbound?.close();
     this.reader?.stop();
@@ -333,12 +333,16 @@ export class Http2ServerCall
     this.reader.receive(bytes, start, end);
   }
 
+  private get intake(): FlowIntake {
+    return this.session.intake.of(this.method);
+  }
+
   mayAskForRest(lengthBytes: number, bufferBytes: number): boolean {
     if (this.method.kind !== 'unary' || lengthBytes <= SMALL_REQUEST_BYTES) return true;
     if (this.large?.state === 'invited') return true;
     if (this.large === undefined && this.isRefusedUnread(lengthBytes)) return false;
     if (!this.charge(bufferBytes)) return false;
-    this.large ??= this.session.intake.begin(lengthBytes, () => this.reader?.askForRest());
+    this.large ??= this.intake.begin(lengthBytes, () => this.reader?.askForRest());
     return this.large.state === 'invited';
   }
 
@@ -377,7 +381,6 @@ export class Http2ServerCall
 
   /** HOT: bench/micro/grpc. Returns false if the call was rejected. */
   private take(request: Uint8Array): boolean {
-    const { intake } = this.session;
     const { length } = request;
     // A compressed request was invited with a smaller size.
     const isInvited = this.large?.state === 'invited' && this.large.sizeBytes === length;
@@ -385,7 +388,7 @@ export class Http2ServerCall
     else if (!this.charge(length)) return false;
     this.request = request;
     if (length > SMALL_REQUEST_BYTES || this.large)
-      this.large = intake.onArrived(length, this.large);
+      this.large = this.intake.onArrived(length, this.large);
     return true;
   }
 

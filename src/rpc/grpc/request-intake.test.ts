@@ -95,6 +95,14 @@ test('small calls and streams of the same connection continue meanwhile', () => 
   assert.deepEqual([echoed.length, world.codes, world.heldBytes()], [200, [0], SHARE_BYTES]);
 });
 
+test('large requests of another method do not wait for the backlog of their connection', () => {
+  const world = new World();
+  const channel = world.connected();
+  world.send(channel, 100, MIB);
+  for (const sizeBytes of [2000, 200_000]) world.send(channel, 1, sizeBytes, ECHO);
+  assert.deepEqual([world.codes, world.heldBytes()], [[0, 0], SHARE_BYTES]);
+});
+
 test('another connection gets its share, and they take turns', () => {
   const world = new World();
   world.send(world.connected(), 100, MIB);
@@ -189,9 +197,10 @@ function intakeOf(requestsCount) {
   const server = new RequestIntake(time, 100 * requestsCount);
   const events = [];
   const connect = (name) => {
-    const intake = new ConnectionIntake(server, (isNarrow) => events.push(`${name} ${isNarrow}`));
+    const flows = new ConnectionIntake(server, (isNarrow) => events.push(`${name} ${isNarrow}`));
+    const intake = flows.of(WAIT);
     const begin = (sizeBytes = 100) => intake.begin(sizeBytes, () => events.push(name));
-    return { intake, begin };
+    return { flows, intake, begin };
   };
   const drain = (ms = 0) => {
     time.advance(ms);
@@ -229,6 +238,16 @@ test('a request that leaves while it waits frees nothing, and ends the narrow wi
   b.intake.end(waiting);
   assert.deepEqual([drain(), server.waiting.size], ['b false', 0]);
   assert.equal(c.begin().state, 'waiting');
+});
+
+test('the windows are narrow for as long as any method needs that', () => {
+  const { connect, drain } = intakeOf(1);
+  const { flows } = connect('a');
+  flows.of(WAIT).begin(100);
+  const [first, second] = [WAIT, ECHO].map((method) => flows.of(method).begin(100));
+  drain();
+  flows.of(ECHO).end(second);
+  assert.deepEqual([first.state, drain()], ['waiting', 'a true']);
 });
 
 test('a connection that was invited waits behind the others', () => {

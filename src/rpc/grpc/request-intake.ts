@@ -1,14 +1,14 @@
 // Leaves large unary requests with their clients until the server has memory for them.
 //
-// A request gets flow-control credit, its invitation, when its connection's share allows it. The
-// connections that wait are served round-robin. A new stream's window would still let 64 KiB of each
-// request in, so a connection that exceeds its share gets narrow windows until it holds little.
+// A request gets flow-control credit, its invitation, when the share of its flow allows it. A flow is
+// one method of one connection, and those that wait are served round-robin. A new stream's window would still
+// let 64 KiB of each request in, so while a flow exceeds its share, its connection has narrow windows.
 // Small requests fit those, and streams keep their whole window, so renewals and health checks
 // on that connection continue. The socket is always read.
 
 import type { TimerHandle, Timers } from '../../host/host.js';
 
-/** A connection may hold this part of what is free, so a quarter of the memory at most. */
+/** A flow may hold this part of what is free, so a quarter of the memory at most. */
 const FREE_SHARE = 1 / 3;
 /** Its windows are wide again when it could hold this many times as much. */
 const WIDENING_FACTOR = 4;
@@ -25,7 +25,7 @@ export interface LargeRequest {
 /** The large requests of all connections. */
 export class RequestIntake {
   readonly timers: Timers;
-  readonly waiting = new Set<ConnectionIntake>();
+  readonly waiting = new Set<FlowIntake>();
   private readonly bytesMax: number;
   /** Of the requests that have arrived, and of those in `expected`. */
   private bytes = 0;
@@ -39,7 +39,7 @@ export class RequestIntake {
     this.bytesMax = bytesMax;
   }
 
-  /** Whether a connection that holds `ownBytes` may have `sizeBytes` more. */
+  /** Whether a flow that holds `ownBytes` may have `sizeBytes` more. */
   fits(ownBytes: number, sizeBytes: number): boolean {
     const freeBytes = this.bytesMax - this.bytes - sizeBytes;
     return ownBytes <= freeBytes * FREE_SHARE || ownBytes + this.bytes === 0;
@@ -61,8 +61,8 @@ export class RequestIntake {
     this.timers.endOfTurn(() => this.invite());
   }
 
-  wait(connection: ConnectionIntake): void {
-    this.waiting.add(connection);
+  wait(flow: FlowIntake): void {
+    this.waiting.add(flow);
     this.stallTimer ??= this.timers.after(STALL_MS, () => this.checkStall());
   }
 
@@ -70,10 +70,10 @@ export class RequestIntake {
     this.stallTimer?.cancel();
   }
 
-  /** After an invitation, a connection waits at the end, and so is visited again. */
+  /** After an invitation, a flow waits at the end, and so is visited again. */
   private invite(): void {
     this.isScheduled = false;
-    for (const connection of this.waiting) connection.inviteNext();
+    for (const flow of this.waiting) flow.inviteNext();
   }
 
   private checkStall(): void {
@@ -85,20 +85,47 @@ export class RequestIntake {
   }
 }
 
-/** The large requests of one connection. */
+/** The flows of one connection. */
 export class ConnectionIntake {
   private readonly server: RequestIntake;
   private readonly onNarrow: (isNarrow: boolean) => void;
-  /** Of the requests that are invited or have arrived. */
-  private bytes = 0;
-  /** In the order of arrival; undefined instead of empty. */
-  private waiting: Set<LargeRequest> | undefined = undefined;
-  private isNarrow = false;
+  /** Undefined until the first large request. */
+  private flows: Map<object, FlowIntake> | undefined = undefined;
 
   /** `onNarrow` runs between two reads of the socket. */
   constructor(server: RequestIntake, onNarrow: (isNarrow: boolean) => void) {
     this.server = server;
     this.onNarrow = onNarrow;
+  }
+
+  of(method: object): FlowIntake {
+    const flows = this.flows ?? new Map<object, FlowIntake>();
+    this.flows = flows;
+    let flow = flows.get(method);
+    if (flow === undefined) {
+      flow = new FlowIntake(this.server, () =>
+        this.onNarrow([...flows.values()].some(({ isNarrow }) => isNarrow)),
+      );
+      flows.set(method, flow);
+    }
+    return flow;
+  }
+}
+
+/** The large requests of one flow. */
+export class FlowIntake {
+  /** Whether it needs narrow windows. */
+  isNarrow = false;
+  private readonly server: RequestIntake;
+  private readonly onNarrowChanged: () => void;
+  /** Of the requests that are invited or have arrived. */
+  private bytes = 0;
+  /** In the order of arrival; undefined instead of empty. */
+  private waiting: Set<LargeRequest> | undefined = undefined;
+
+  constructor(server: RequestIntake, onNarrowChanged: () => void) {
+    this.server = server;
+    this.onNarrowChanged = onNarrowChanged;
   }
 
   /** A request has begun. If it has to wait, `onInvited` runs later. */
@@ -164,6 +191,6 @@ export class ConnectionIntake {
   private setNarrow(isNarrow: boolean): void {
     if (isNarrow === this.isNarrow) return;
     this.isNarrow = isNarrow;
-    this.server.timers.endOfTurn(() => this.onNarrow(this.isNarrow));
+    this.server.timers.endOfTurn(this.onNarrowChanged);
   }
 }
