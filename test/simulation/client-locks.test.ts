@@ -159,6 +159,11 @@ scenario("a timeout behind the session's own lock says so", 1, async (_cluster, 
   await assert.rejects(client.lock('job', { session, timeoutMs }), timeout(/not reentrant/));
 });
 
+scenario('the hint says that a plain key blocks a lock too', 1, async (_cluster, client) => {
+  await client.kv.put('job/config', 'v');
+  await assert.rejects(client.lock('job', { timeoutMs }), timeout(/ordinary key .* for good/));
+});
+
 scenario('Node.js prints the hint with the error', 1, async (_cluster, client) => {
   await client.lock('job');
   const error = await client.lock('job', { timeoutMs }).catch((cause) => cause);

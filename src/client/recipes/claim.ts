@@ -127,7 +127,7 @@ export class Claim {
     if (this.line === undefined)
       return `an earlier call with the same session still holds or waits for ${queue}, which is not reentrant; release that first, or raise timeoutMs`;
     if (!this.hasJoined) return NO_RESPONSE_HINT;
-    return `another holder did not release ${queue} in time; raise timeoutMs, or omit it to wait without a limit. The oldest key with that prefix belongs to a holder`;
+    return `another holder did not release ${queue} in time; raise timeoutMs, or omit it to wait without a limit. The oldest key with that prefix counts as the holder, so an ordinary key there blocks it for good`;
   }
 
   /** Deletes the key. If the wait ends first, the deletion continues in the background. */
