@@ -33,13 +33,14 @@ const NEEDS_TLS = 'Client sent an HTTP request to an HTTPS server';
 /** Repeats a request with TLS, within its timeout, if the peer does not respond to plaintext. */
 export function tryingTls(ask: AskPeer, clock: Clock): AskPeer {
   return (question, done) => {
-    const [, url] = withTlsForms([question.url]);
     const startUs = clock.monotonicUs();
     let pending = ask(question, (answer, reason) => {
-      const timeoutMs = question.timeoutMs - Math.ceil((clock.monotonicUs() - startUs) / 1000);
       const needsTls =
         !answer || (answer.status === 400 && latin1(answer.body).includes(NEEDS_TLS));
-      if (url === undefined || !needsTls || timeoutMs <= 0) done(answer, reason);
+      if (!needsTls) return done(answer, reason);
+      const [, url] = withTlsForms([question.url]);
+      const timeoutMs = question.timeoutMs - Math.ceil((clock.monotonicUs() - startUs) / 1000);
+      if (url === undefined || timeoutMs <= 0) done(answer, reason);
       else pending = ask({ ...question, url, timeoutMs }, done);
     });
     return { cancel: () => pending.cancel() };

@@ -35,16 +35,17 @@ export type AskLeader = (
 
 export function askLeaderWith(ports: AskLeaderPorts): AskLeader {
   const picker = new UrlPicker([]);
-  return (question, take) => askLeader({ ...ports, picker }, question, take);
+  return (question, take) => askLeader(ports, picker, question, take);
 }
 
 function askLeader(
-  ports: AskLeaderPorts & { readonly picker: UrlPicker },
+  ports: AskLeaderPorts,
+  picker: UrlPicker,
   question: LeaderQuestion,
   take: (answer: PeerAnswer | undefined) => boolean,
 ): { cancel(): void } {
-  const { timers, askPeer, leaderUrls, picker } = ports;
-  const { latestUs, isAbandoned, ...rest } = question;
+  const { timers, askPeer, leaderUrls } = ports;
+  const { latestUs, isAbandoned } = question;
   let step: { cancel(): void };
   let isOver = false;
   const attempt = (): void => {
@@ -55,7 +56,7 @@ function askLeader(
     if (leftUs <= 0 || isAbandoned?.()) take(undefined);
     else if (url === '') later();
     else {
-      step = askPeer({ ...rest, url, timeoutMs: leftUs / 1000 }, (answer) => {
+      step = askPeer({ ...question, url, timeoutMs: leftUs / 1000 }, (answer) => {
         if (isOver || (answer !== undefined && take(answer))) return;
         picker.failed(url);
         later();
