@@ -89,9 +89,11 @@ export const MANY_CLIENTS: Scenario = {
 };
 
 export const RENEWALS: Scenario = {
-  seconds: { round: 20 },
+  seconds: { round: 30 },
   setUp: onNewCluster(async (cluster, context) => {
     const renewals = { command: ['lease-keepalive'], connections: 6, clients: 200, total: 30_000 };
+    // Followers forward renewals in batches, so V8 optimizes that code only after about 90,000.
+    await run(cluster, context, { ...renewals, total: 90_000 });
     return { 'Lease renewals of 200 clients': pick(await warm(cluster, context, renewals), RATE) };
   }),
 };
