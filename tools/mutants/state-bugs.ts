@@ -455,6 +455,17 @@ export const STATE_BUGS: readonly Bug[] = [
         find: 'if (local.clientUrls.length > 0 && local.id !== this.ports.startedAs) {',
         replace: 'if (local.clientUrls.length > 0) {',
       },
+      // Without these, the member would wait for a leader instead of being refused.
+      {
+        file: 'src/server/boot/boot.ts',
+        find: 'replay.hardState.term > 0 && this.options.member.join === undefined',
+        replace: 'false',
+      },
+      {
+        file: 'src/server/boot/boot.ts',
+        find: '!this.needsBootstrap(replay)',
+        replace: 'false',
+      },
       // Since then a member also waits for a configuration before it tells of itself.
       {
         file: 'src/server/replication/replicated-log.ts',
