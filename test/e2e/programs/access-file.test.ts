@@ -107,11 +107,25 @@ test('a run fails when another client changes a role, and the next one continues
   const file = `roles: {${Array.from({ length: 300 }, (_, i) => `r${i}: []`)}}`;
   const run = ctl('auth apply - --yes', file);
   while ((await auth.roleList()).roles.length === 0 && run.child.exitCode === null);
-  await auth.roleAdd({ name: 'other' });
+  await auth.roleGrantPermission({ name: 'r0', perm: { key: 'k' } });
   await run.fails(/another client changed users or roles .* after \d+ of 300 changes/);
   assert.doesNotMatch(run.stdout, /applied/);
   await ctl('auth apply - --yes', file).output();
-  assert.equal((await auth.roleList()).roles.length, 301);
+  assert.equal((await auth.roleList()).roles.length, 300);
+});
+
+test('a run finishes beside a job that creates users', async (t) => {
+  const { ctl, auth } = await startApply(t);
+  await auth.roleAdd({ name: 'app' });
+  const roles = Array.from({ length: 300 }, (_, i) => `r${i}: []`);
+  const run = ctl('auth apply - --yes', `roles: {app: [{type: read, key: k}], ${roles}}`);
+  const roleCount = async () => (await auth.roleList()).roles.length;
+  for (const count of [2, 50, 100]) {
+    while ((await roleCount()) < count && run.child.exitCode === null);
+    await auth.userAdd({ name: `job${count}`, password: 'p' });
+    await auth.userGrantRole({ user: `job${count}`, role: 'app' });
+  }
+  assert.match(await run.output(), /applied 301 changes/);
 });
 
 test("a run warns of a wildcard, and of another file's temporary role, which stays", async (t) => {

@@ -27,6 +27,15 @@ export interface Connection {
   readonly limit: { readonly timeoutMs: number };
 }
 
+/** Each role's permissions and each user's roles, as they are stored. */
+export interface Records {
+  readonly roles: ReadonlyMap<string, readonly Permission[]>;
+  readonly users: ReadonlyMap<string, readonly string[]>;
+}
+
+type Selection = Readonly<Record<'role' | 'user', (name: string) => boolean>>;
+const EVERY_NAME: Selection = { role: () => true, user: () => true };
+
 export interface Reading {
   readonly cluster: ClusterAccess;
   readonly authRevision: number;
@@ -43,8 +52,9 @@ export async function readCluster(
   const { rpc, limit } = connection;
   for (let attempt = 0; attempt < READ_ATTEMPTS_MAX; attempt++) {
     const { enabled, authRevision } = await rpc.auth.authStatus({}, limit);
-    const cluster = await readRecords(connection);
-    if (cluster === undefined) continue;
+    const records = await readRecords(connection, EVERY_NAME);
+    if (records === undefined) continue;
+    const cluster = clusterAccessOf(records.roles, records.users);
     const newPasswords = (enabled && (await checkPasswords?.(cluster))) || new Set<string>();
     if ((await rpc.auth.authStatus({}, limit)).authRevision === authRevision)
       return { cluster, authRevision, isAuthEnabled: enabled, newPasswords };
@@ -112,15 +122,19 @@ export function clusterAccessOf(
   return { roles: new Map(roles), tenants, users: new Map(users) };
 }
 
-/** Undefined if a user or role was deleted meanwhile. */
-async function readRecords({ rpc, limit }: Connection): Promise<ClusterAccess | undefined> {
+/** Undefined if a user or role was deleted meanwhile. Those that are not `selected` have no content. */
+export async function readRecords(
+  { rpc, limit }: Connection,
+  selected: Selection,
+): Promise<Records | undefined> {
   const { roles } = await rpc.auth.roleList({}, limit);
   const { users } = await rpc.auth.userList({}, limit);
+  const readRole = async (role: string): Promise<Permission[]> =>
+    selected.role(role) ? (await rpc.auth.roleGet({ role }, limit)).perm : [];
+  const readUser = async (name: string): Promise<string[]> =>
+    selected.user(name) ? (await rpc.auth.userGet({ name }, limit)).roles : [];
   try {
-    return clusterAccessOf(
-      await readEach(roles, async (role) => (await rpc.auth.roleGet({ role }, limit)).perm),
-      await readEach(users, async (name) => (await rpc.auth.userGet({ name }, limit)).roles),
-    );
+    return { roles: await readEach(roles, readRole), users: await readEach(users, readUser) };
   } catch (error) {
     if (hasReason(error, 'roleNotFound', 'userNotFound')) return undefined;
     throw error;
@@ -137,6 +151,6 @@ async function readEach<Value>(
   return new Map(names.map((name, index) => [name, values[index]]));
 }
 
-function grantOf({ key, rangeEnd, permType }: Permission): Grant {
+export function grantOf({ key, rangeEnd, permType }: Permission): Grant {
   return { key, rangeEnd, rights: permType in TYPE_NAMES ? permType + 1 : 0 };
 }

@@ -18,6 +18,7 @@ import { countFrom, SEED } from '../../../../test/harness/run-settings.js';
 import { AuthStore } from '../../../auth/auth-store.js';
 import { SimpleTokens } from '../../../auth/simple-tokens.js';
 import { utf8 } from '../../../base/bytes.js';
+import { Errors } from '../../../base/errors.js';
 import { silentLogger } from '../../../base/log.js';
 import { EtcdError } from '../../../client/calls/etcd-error.js';
 import { createNodeCrypto } from '../../../host/node/node-crypto.js';
@@ -193,36 +194,81 @@ test('a file that names other users does not disturb an interrupted run', () => 
   assert.ok(keptCount > 0);
 });
 
+function readsOf(auth) {
+  return {
+    authStatus: () => ({ authRevision: auth.revision }),
+    roleList: () => ({ roles: auth.roleNames() }),
+    userList: () => ({ users: auth.userNames() }),
+  };
+}
+
+function recordReadsOf(auth) {
+  const found = (exists, error, read) => (exists ? read() : Promise.reject(new EtcdError(error)));
+  return {
+    roleGet: async ({ role }) =>
+      found(auth.roleNames().includes(role), Errors.roleNotFound, () => ({
+        perm: structuredClone(auth.permissionsOf(role)),
+      })),
+    userGet: async ({ name }) =>
+      found(auth.hasUser(name), Errors.userNotFound, () => ({ roles: [...auth.rolesOf(name)] })),
+  };
+}
+
+/** Whether a plan must not continue after this request of another run. */
+function isRelated({ file, cluster }, method, message) {
+  const kind = method.startsWith('role') ? 'roles' : 'users';
+  const name = message.user ?? message.name ?? message.role;
+  if (file[kind].has(name) || isTemporary(name)) return true;
+  if (/Add|Delete/.test(method)) return false;
+  return !method.includes('Grant') || cluster[kind].has(name);
+}
+
 /** A run whose requests each wait for `advance`. It reads the store at its first one. */
-function pausedRun(auth, change) {
-  const run = { outcome: undefined, staleCount: 0, unseenCount: 0, advance: undefined };
+function pausedRun(auth, change, allRuns) {
+  const run = { outcome: undefined, staleCount: 0, otherCount: 0, relatedCount: 0 };
   const pause = () => new Promise((resolve) => Object.assign(run, { advance: resolve }));
-  let ownRevision = 0;
-  const request = (send) => async (message) => {
+  const read = (send) => () => pause().then(send);
+  const write = (send, method) => async (message) => {
     await pause();
     const { revision } = auth;
     const error = send(message);
-    run.unseenCount += revision - ownRevision;
-    ownRevision = auth.revision;
-    if (error?.code) throw new EtcdError(error);
-    if (error !== undefined) return error;
+    if (error !== undefined) throw new EtcdError(error);
     // The other run has made this very change, so the state is the planned one.
-    if (auth.revision === revision) run.unseenCount--;
-    else if (run.unseenCount > 0) run.staleCount++;
+    if (auth.revision === revision) {
+      run.otherCount--;
+      run.relatedCount--;
+      return;
+    }
+    if (run.relatedCount > 0) run.staleCount++;
+    for (const other of allRuns.filter((one) => one !== run && one.input !== undefined)) {
+      other.otherCount++;
+      if (isRelated(other.input, method, message)) other.relatedCount++;
+    }
   };
-  const service = { ...serviceOf(auth), authStatus: () => ({ authRevision: auth.revision }) };
-  const methods = Object.entries(service).map(([name, send]) => [name, request(send)]);
+  const wrapped = (methods, wrap) =>
+    Object.fromEntries(Object.entries(methods).map(([name, send]) => [name, wrap(send, name)]));
+  const methods = {
+    ...wrapped(serviceOf(auth), write),
+    ...wrapped(readsOf(auth), read),
+    ...recordReadsOf(auth),
+  };
   run.end = pause().then(async () => {
-    ownRevision = auth.revision;
-    const connection = { rpc: { auth: Object.fromEntries(methods) } };
-    run.outcome = await runPlan(connection, planOf(auth, change), () => undefined);
+    const plan = planOf(auth, change);
+    run.input = plan.input;
+    run.outcome = await runPlan({ rpc: { auth: methods } }, plan, () => undefined);
   });
   return run;
 }
 
+function pausedRuns(auth, changes) {
+  const runs = [];
+  for (const change of changes) runs.push(pausedRun(auth, change, runs));
+  return runs;
+}
+
 async function checkOverlap(before, changes, random) {
   const auth = storeOf(before);
-  const runs = changes.map((change) => pausedRun(auth, change));
+  const runs = pausedRuns(auth, changes);
   const switchOdds = [2, 8, 60][random.below(3)];
   for (let index = 0; runs.some(({ outcome }) => outcome === undefined); ) {
     if (runs[index].outcome !== undefined || random.below(switchOdds) === 0) index = 1 - index;
@@ -231,7 +277,8 @@ async function checkOverlap(before, changes, random) {
     run.advance();
     await Promise.race([run.end, setImmediate()]);
     if (run.outcome === undefined) continue;
-    assert.equal(run.outcome.kind, run.unseenCount > 0 ? 'overlapped' : 'applied');
+    if (run.relatedCount > 0) assert.equal(run.outcome.kind, 'overlapped');
+    if (run.otherCount === 0) assert.equal(run.outcome.kind, 'applied');
     assert.ok(run.staleCount <= 1, `${run.staleCount} changes followed another run's`);
     if (run.outcome.kind === 'applied') assert.deepEqual(planOf(auth, changes[index]).steps, []);
   }
@@ -244,7 +291,7 @@ async function checkOverlap(before, changes, random) {
   return runs.map(({ outcome }) => outcome.kind).join();
 }
 
-test('a run that another overlaps fails, after at most one more change', async () => {
+test("a run fails after at most one more change if another's change concerns it", async () => {
   const random = createPrng(SEED);
   const outcomes = new Set();
   for (let index = 0; index < 3 * PAIRS; index++) {
@@ -271,7 +318,8 @@ test('a grant of a role and its widening do not both succeed, in any order', asy
   // A run has four parts: the reading, a check, its step and a check.
   for (let order = 0; order < 2 ** 8; order++) {
     const auth = storeOf(state(['a'], []));
-    const runs = documents.map((after) => pausedRun(auth, { after, file: fileOf(after) }));
+    const changes = documents.map((after) => ({ after, file: fileOf(after) }));
+    const runs = pausedRuns(auth, changes);
     for (let turn = 0; runs.some(({ outcome }) => outcome === undefined); turn++) {
       runs[turn < 8 ? (order >> turn) & 1 : turn % 2].advance();
       await setImmediate();
@@ -280,4 +328,86 @@ test('a grant of a role and its widening do not both succeed, in any order', asy
     if (auth.keyRefusal(who, 'read', 'c', '') === undefined)
       assert.ok(runs.some(({ outcome }) => outcome.kind === 'overlapped'));
   }
+});
+
+const permissions = (...keys) => keys.map((key) => ({ type: 'read', key }));
+const BEFORE_JOB = {
+  roles: { app: permissions('a', 'b'), spare: [] },
+  users: { u: { roles: ['app'], 'password-env': 'x' }, old: { roles: [] } },
+};
+const FILE_BESIDE_JOB = {
+  roles: { app: permissions('a', 'c'), web: permissions('w') },
+  users: { u: { roles: ['app', 'web'], 'password-env': 'x' } },
+};
+
+/** Each of `jobSteps` runs before one request of the run, from the request `firstTurn` on. */
+async function outcomeBeside(jobSteps, { firstTurn = 1, every = 1, ...options } = {}) {
+  const { before = BEFORE_JOB, after = FILE_BESIDE_JOB, prunes } = options;
+  const auth = storeOf(before);
+  const change = { after, file: fileOf(after), prunes };
+  const [run] = pausedRuns(auth, [change]);
+  const left = [...jobSteps];
+  for (let turn = 0; run.outcome === undefined; turn++) {
+    if (turn >= firstTurn && turn % every === 0) assert.equal(left.shift()?.(auth), undefined);
+    run.advance();
+    await Promise.race([run.end, setImmediate()]);
+  }
+  if (run.outcome.kind === 'applied') assert.deepEqual(planOf(auth, change).steps, []);
+  return run.outcome.kind;
+}
+
+const addUser = (name) => (auth) => auth.addUser(name, undefined, utf8('x'));
+const grantRole = (name, role) => (auth) => auth.grantRole(name, role);
+const grantKey = (role, key) => (auth) =>
+  auth.grantPermission(role, permissionOf({ type: 'read', key }));
+
+test('a run finishes beside a job that creates and deletes other users and roles', async () => {
+  const job = [
+    addUser('n'),
+    grantRole('n', 'app'),
+    (auth) => auth.addRole('own'),
+    grantKey('own', 'k'),
+    grantRole('n', 'own'),
+    (auth) => auth.deleteUser('old'),
+    (auth) => auth.deleteRole('spare'),
+  ];
+  for (let every = 1; every < 12; every++) {
+    for (let firstTurn = 1; firstTurn < 8; firstTurn++)
+      assert.equal(await outcomeBeside(job, { firstTurn, every }), 'applied');
+  }
+  const shortLived = [addUser('n'), grantRole('n', 'app'), (auth) => auth.deleteUser('n')];
+  assert.equal(await outcomeBeside(shortLived, { every: 6 }), 'applied');
+});
+
+test('a run stops at a change that it cannot prove to be unrelated', async () => {
+  const both = (first, second) => (auth) => first(auth) ?? second(auth);
+  for (const hidden of [
+    grantKey('app', 'z'),
+    grantKey('spare', 'z'),
+    grantRole('old', 'app'),
+    (auth) => auth.changePassword('u', utf8('y')),
+    (auth) => auth.addRole('web'),
+    (auth) => auth.addRole('__auth-apply/0'),
+  ])
+    assert.equal(await outcomeBeside([both(addUser('n'), hidden)]), 'overlapped');
+  assert.equal(await outcomeBeside([addUser('n')], { prunes: true }), 'overlapped');
+  const endless = Array.from({ length: 200 }, (_, index) => addUser(`n${index}`));
+  assert.equal(await outcomeBeside(endless), 'overlapped');
+});
+
+test('a run stops if a new user would need other steps', async () => {
+  // A grant cannot replace the type of one of two ranges at a key, so holders need a temporary role.
+  const range = { type: 'read', from: 'a', to: 'b' };
+  const roles = (type) => ({
+    app: [
+      { type, key: 'a' },
+      { ...range, type },
+    ],
+    spare: [],
+  });
+  const before = { roles: roles('readwrite'), users: {} };
+  const options = { before, after: { roles: roles('read'), users: {} } };
+  const job = (role) => [(auth) => addUser('n')(auth) ?? grantRole('n', role)(auth)];
+  assert.equal(await outcomeBeside(job('spare'), options), 'applied');
+  assert.equal(await outcomeBeside(job('app'), options), 'overlapped');
 });

@@ -8,6 +8,7 @@ import { Errors } from '../../../base/errors.js';
 import { EtcdError } from '../../../client/calls/etcd-error.js';
 import { TIMED_OUT } from '../../../client/calls/statuses.js';
 import { clusterAccessOf } from './cluster-reader.js';
+import { parseAccessFile } from './parser.js';
 import { runPlan } from './plan-run.js';
 import { revisionCounts } from './revision-count.js';
 
@@ -25,7 +26,8 @@ async function outcomeOf(steps, statuses, stepError) {
     return { authRevision: next };
   };
   const cluster = clusterAccessOf(new Map(), new Map(Object.entries({ root: ['root'], u: [] })));
-  const input = { cluster, caller: 'root', authRevision: 1 };
+  const file = parseAccessFile('roles: {r: []}');
+  const input = { cluster, file, prunes: true, caller: 'root', authRevision: 1 };
   const passwords = new Map(Object.entries({ root: 'x', u: 'x' }));
   const connection = { rpc: { auth: { authStatus, roleAdd: send, userChangePassword: send } } };
   const started = [];

@@ -1,4 +1,4 @@
-// Sends the steps of a plan in order, and stops when another client changes users or roles.
+// Sends the steps of a plan in order, and stops when another client's change may affect it.
 //
 // A step is safe only in the state that the plan expects, so the auth revision is checked before each
 // step and after the last. etcd cannot make a step conditional on that revision. One step can
@@ -11,6 +11,7 @@ import { executeStep } from './execution.js';
 import type { Step } from './model.js';
 import { revisionCounts } from './revision-count.js';
 import { mayBeCaller, type PlanInput } from './target.js';
+import { UnrelatedChanges } from './unrelated-changes.js';
 
 /** With these codes, a member has refused the request because of the state that it found. */
 const REFUSALS: readonly number[] = [Code.failedPrecondition, Code.alreadyExists, Code.notFound];
@@ -35,10 +36,18 @@ export async function runPlan(
 ): Promise<Outcome> {
   const counts = revisionCounts(input.cluster, steps);
   let expectedRevision = input.authRevision;
+  const unrelatedChanges = new UnrelatedChanges(input, steps);
+  const safeRevision = async (): Promise<number | undefined> => {
+    const { authRevision } = await connection.rpc.auth.authStatus({}, connection.limit);
+    if (authRevision === expectedRevision) return authRevision;
+    return unrelatedChanges.accept(connection, expectedRevision);
+  };
   const check = async (doneCount: number): Promise<Outcome | undefined> => {
-    const status = await connection.rpc.auth.authStatus({}, connection.limit).catch(asEtcdError);
-    if (status instanceof EtcdError) return { kind: 'check-failed', doneCount, error: status };
-    return status.authRevision === expectedRevision ? undefined : { kind: 'overlapped', doneCount };
+    const revision = await safeRevision().catch(asEtcdError);
+    if (revision instanceof EtcdError) return { kind: 'check-failed', doneCount, error: revision };
+    if (revision === undefined) return { kind: 'overlapped', doneCount };
+    expectedRevision = revision;
+    return undefined;
   };
 
   for (const [index, step] of steps.entries()) {

@@ -1,0 +1,118 @@
+// Proves that other clients' changes during a run do not affect its plan, as beside a job that creates users.
+//
+// They may create users and roles that the file does not name, give those roles and permissions, and delete
+// users and roles outside the file. Each such change raises the auth revision by at least one. If they
+// account for its whole rise, nothing else has changed. The plan must also be the one that the run would
+// have made if it had seen them at its start.
+
+import { isDeepStrictEqual } from 'node:util';
+import { TENANTS_PREFIX } from '../../../auth/tenants.js';
+import { type Connection, grantOf, readRecords, type Records } from './cluster-reader.js';
+import { type ClusterAccess, FileError, isReservedRole, type Step } from './model.js';
+import { planAccess } from './planner.js';
+import type { PlanInput } from './target.js';
+
+/** A reading is repeated if the auth revision changes during it. */
+const READ_ATTEMPTS_MAX = 20;
+
+export class UnrelatedChanges {
+  private readonly input: PlanInput;
+  private readonly steps: readonly Step[];
+  /** What has been outside the file at the last reading. Only new users and roles have their content. */
+  private known: Records;
+
+  constructor(input: PlanInput, steps: readonly Step[]) {
+    this.input = input;
+    this.steps = steps;
+    const { roles, users } = input.cluster;
+    this.known = this.outsideFile({ roles: withoutContent(roles), users: withoutContent(users) });
+  }
+
+  /** Returns the current auth revision if only unrelated changes have raised it from `revision`. */
+  async accept(connection: Connection, revision: number): Promise<number | undefined> {
+    // With --prune, the file describes every user and role.
+    if (this.input.prunes) return undefined;
+    const { rpc, limit } = connection;
+    const { cluster, file } = this.input;
+    const isNew = {
+      role: (name: string) => !cluster.roles.has(name) && !this.isOwnRole(name),
+      user: (name: string) => !cluster.users.has(name) && !file.users.has(name),
+    };
+    for (let attempt = 0; attempt < READ_ATTEMPTS_MAX; attempt++) {
+      const { authRevision } = await rpc.auth.authStatus({}, limit);
+      const records = await readRecords(connection, isNew);
+      const after = await rpc.auth.authStatus({}, limit);
+      if (records === undefined || after.authRevision !== authRevision) continue;
+      const current = this.outsideFile(records);
+      const count =
+        countChanges(this.known.roles, current.roles) +
+        countChanges(this.known.users, current.users);
+      this.known = current;
+      return revision + count === authRevision && this.keepsPlan() ? authRevision : undefined;
+    }
+    return undefined;
+  }
+
+  /** A step may create or delete such a role. */
+  private isOwnRole(name: string): boolean {
+    return this.input.file.roles.has(name) || isReservedRole(name);
+  }
+
+  private outsideFile({ roles, users }: Records): Records {
+    return {
+      roles: new Map([...roles].filter(([name]) => !this.isOwnRole(name))),
+      users: new Map([...users].filter(([name]) => !this.input.file.users.has(name))),
+    };
+  }
+
+  private keepsPlan(): boolean {
+    try {
+      const steps = planAccess({ ...this.input, cluster: this.clusterWithChanges() });
+      return isDeepStrictEqual(steps, this.steps);
+    } catch (error) {
+      if (error instanceof FileError) return false;
+      throw error;
+    }
+  }
+
+  /** The cluster before the first step, if the other clients had acted first. */
+  private clusterWithChanges(): ClusterAccess {
+    const { cluster, file } = this.input;
+    const { known } = this;
+    const roles = new Map(
+      [...cluster.roles].filter(([name]) => known.roles.has(name) || this.isOwnRole(name)),
+    );
+    const users = new Map(
+      [...cluster.users].filter(([name]) => known.users.has(name) || file.users.has(name)),
+    );
+    for (const [name, permissions] of known.roles) {
+      if (!roles.has(name)) roles.set(name, permissions.map(grantOf));
+    }
+    for (const [name, held] of known.users) {
+      if (users.has(name)) continue;
+      // No step concerns the tenant of a user outside the file.
+      const ordinary = held.filter((role) => !role.startsWith(TENANTS_PREFIX));
+      users.set(name, { roles: ordinary, memberships: [] });
+    }
+    return { ...cluster, roles, users };
+  }
+}
+
+function withoutContent(byName: ReadonlyMap<string, unknown>): Map<string, never[]> {
+  return new Map([...byName.keys()].map((name) => [name, []]));
+}
+
+/** The creations, deletions and grants between two readings. A revocation is not counted. */
+function countChanges<Item>(
+  before: ReadonlyMap<string, readonly Item[]>,
+  after: ReadonlyMap<string, readonly Item[]>,
+): number {
+  let count = [...before.keys()].filter((name) => !after.has(name)).length;
+  for (const [name, items] of after) {
+    const earlier = before.get(name);
+    const isGranted = (item: Item): boolean =>
+      !earlier?.some((one) => isDeepStrictEqual(one, item));
+    count += (earlier === undefined ? 1 : 0) + items.filter(isGranted).length;
+  }
+  return count;
+}
