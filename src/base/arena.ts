@@ -13,7 +13,7 @@ import { ARENA_BLOCK_BYTES } from './limits.js';
 
 export class Arena {
   private readonly blockBytes: number;
-  private block = new Uint8Array(0);
+  private block = new ArrayBuffer(0);
   /** Bytes of `block` that were handed out; <= its length. */
   private usedBytes = 0;
 
@@ -27,12 +27,12 @@ export class Arena {
    */
   take(sizeBytes: number): Uint8Array {
     if (sizeBytes > this.blockBytes / 8) return new Uint8Array(sizeBytes);
-    if (sizeBytes > this.block.length - this.usedBytes) {
-      this.block = new Uint8Array(this.blockBytes);
+    if (sizeBytes > this.block.byteLength - this.usedBytes) {
+      this.block = new ArrayBuffer(this.blockBytes);
       this.usedBytes = 0;
     }
     const start = this.usedBytes;
     this.usedBytes = start + sizeBytes;
-    return new Uint8Array(this.block.buffer, start, sizeBytes);
+    return new Uint8Array(this.block, start, sizeBytes);
   }
 }

@@ -18,7 +18,7 @@ const SLICES = 16;
 /** From here on a view of words is worth its 100 ns. */
 const WORDS_BYTES_MIN = 1024;
 /** From here on folding the input first is faster. */
-const FOLDED_BYTES_MIN = 3072;
+export const FOLDED_BYTES_MIN = 3072;
 /** Compiled on first use, since most programs never need it. */
 const compiled: { isTried: boolean; fold: Fold | undefined } = { isTried: false, fold: undefined };
 const HAS_LITTLE_END_FIRST = new Uint8Array(Int32Array.of(1).buffer)[0] === 1;
@@ -90,19 +90,20 @@ function crcFolded(crc: number, bytes: Uint8Array, start: number, end: number): 
   return crc32c(crc32c(0xffffffff, remainder), bytes, wordsEnd, end);
 }
 
-/** The same, with words for the whole blocks of 16 bytes that lie at a multiple of four. */
 function crcInWords(crc: number, bytes: Uint8Array, start: number, end: number): number {
-  const { buffer, byteOffset } = bytes;
-  const wordsStart = start + (-(byteOffset + start) & 3);
-  const blocks = Math.floor((end - wordsStart) / 16);
-  const words = new Int32Array(buffer, byteOffset + wordsStart, blocks * 4);
+  return crc32cOfView(crc, new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end);
+}
+
+/** HOT: wal. Like `crc32c`, and a quarter faster on short input, for a caller that keeps a view. */
+export function crc32cOfView(crc: number, view: DataView, start: number, end: number): number {
+  if (T0[1] === 0) fillTables(TABLES);
   let c = ~crc;
-  for (let i = start; i < wordsStart; i++) c = (c >>> 8) ^ T0[(c ^ bytes[i]) & 255];
-  for (let i = 0; i < words.length; i += 4) {
-    const x = c ^ words[i];
-    const y = words[i + 1];
-    const z = words[i + 2];
-    const w = words[i + 3];
+  let i = start;
+  for (; i + 16 <= end; i += 16) {
+    const x = c ^ view.getInt32(i, true);
+    const y = view.getInt32(i + 4, true);
+    const z = view.getInt32(i + 8, true);
+    const w = view.getInt32(i + 12, true);
     c =
       T15[x & 255] ^
       T14[(x >>> 8) & 255] ^
@@ -121,6 +122,6 @@ function crcInWords(crc: number, bytes: Uint8Array, start: number, end: number):
       T1[(w >>> 16) & 255] ^
       T0[w >>> 24];
   }
-  for (let i = wordsStart + 16 * blocks; i < end; i++) c = (c >>> 8) ^ T0[(c ^ bytes[i]) & 255];
+  for (; i < end; i++) c = (c >>> 8) ^ T0[(c ^ view.getUint8(i)) & 255];
   return ~c >>> 0;
 }

@@ -16,7 +16,7 @@
 // Source: etcd server/storage/wal/{encoder,decoder}.go, walpb/record.proto; the bytes of 3.7.
 
 import { assert } from '../../base/assert.js';
-import { crc32c } from '../../base/crc32c.js';
+import { crc32c, crc32cOfView, FOLDED_BYTES_MIN } from '../../base/crc32c.js';
 import { DISK_BLOCK_BYTES, WAL_BUFFER_KEPT_BYTES } from '../../base/limits.js';
 import { COUNTER_END } from '../../base/units.js';
 import {
@@ -29,7 +29,7 @@ import {
 } from '../../wire/gen/raftpb.js';
 import { decodeMetadata, type Metadata } from '../../wire/gen/etcdserverpb.js';
 import { decodeSnapshot, encodeSnapshot, type Snapshot } from '../../wire/gen/walpb.js';
-import { ProtobufError, Reader } from '../../wire/protobuf.js';
+import { ProtobufError, Reader, viewOf } from '../../wire/protobuf.js';
 import { sizeVarint, writeVarint } from '../../wire/varint.js';
 
 export const RecordType = { metadata: 1, entry: 2, state: 3, crc: 4, snapshot: 5 } as const;
@@ -55,11 +55,13 @@ export class RecordEncoder {
   /** The chain after the last record. */
   crc: number;
   private readonly capacityBytes: number;
+  private view: DataView;
 
   constructor(options: { crc: number; capacityBytes: number }) {
     this.crc = options.crc;
     this.capacityBytes = options.capacityBytes;
     this.bytes = allocate(options.capacityBytes);
+    this.view = viewOf(this.bytes);
   }
 
   /**
@@ -68,7 +70,7 @@ export class RecordEncoder {
    */
   clear(): void {
     this.end = 0;
-    if (this.bytes.length > WAL_BUFFER_KEPT_BYTES) this.bytes = allocate(this.capacityBytes);
+    if (this.bytes.length > WAL_BUFFER_KEPT_BYTES) this.use(allocate(this.capacityBytes));
   }
 
   /** HOT: wal. */
@@ -161,7 +163,10 @@ export class RecordEncoder {
   /** Closes the record whose data is bytes [dataStart, dataEnd). */
   private finish(type: number, dataStart: number, dataEnd: number): void {
     const bytes = this.bytes;
-    this.crc = crc32c(this.crc, bytes, dataStart, dataEnd);
+    this.crc =
+      dataEnd - dataStart < FOLDED_BYTES_MIN
+        ? crc32cOfView(this.crc, this.view, dataStart, dataEnd)
+        : crc32c(this.crc, bytes, dataStart, dataEnd);
     let at = this.writeHead(type, this.end + FRAME_HEADER_BYTES);
     bytes[at++] = 0x1a;
     at = writeVarint(bytes, at, dataEnd - dataStart);
@@ -189,7 +194,7 @@ export class RecordEncoder {
     }
     bytes[start + 7] = padBytes === 0 ? 0 : 0x80 | padBytes;
     this.end = recordEnd + padBytes;
-    bytes.fill(0, recordEnd, this.end);
+    for (let at = recordEnd; at < this.end; at++) bytes[at] = 0;
   }
 
   private reserve(dataBytes: number): void {
@@ -204,7 +209,12 @@ export class RecordEncoder {
     while (grownBytes < sizeBytes) grownBytes *= 2;
     const grown = allocate(grownBytes);
     grown.set(this.bytes.subarray(0, this.end));
-    this.bytes = grown;
+    this.use(grown);
+  }
+
+  private use(bytes: Uint8Array): void {
+    this.bytes = bytes;
+    this.view = viewOf(bytes);
   }
 }
 
