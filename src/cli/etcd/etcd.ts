@@ -26,7 +26,8 @@ import { logReady, logStart } from './start-log.js';
 import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
 import { sandboxAdvice } from './unit-sandbox.js';
-import { optimizeSooner, tuneV8 } from './v8-tuning.js';
+import { optimizeSooner } from './tiering.js';
+import { tuneV8 } from './v8-tuning.js';
 import { createNodeBackups } from '../../host/node/backup/node-backups.js';
 import { createNodeLogins } from '../../host/node/node-logins.js';
 import { AuditFile, type AuditSettings } from '../log/audit-file.js';
@@ -89,7 +90,7 @@ function startMember(start: Start, running: Running): void {
     ready: () => {
       logReady(log, settings, member.server?.localId ?? 0n);
       initDaemon.ready();
-      optimizeSooner();
+      optimizeSooner(() => ({ appliedIndex: member.server?.appliedIndex ?? 0, ...member.sent() }));
     },
     failed: (message, isFlagError, remedy) => {
       const error = withVariableAdvice(message, program.fromVariables);
