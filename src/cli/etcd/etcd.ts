@@ -29,6 +29,7 @@ import { sandboxAdvice } from './unit-sandbox.js';
 import { optimizeSooner } from './tiering.js';
 import { tuneV8 } from './v8-tuning.js';
 import { createNodeBackups } from '../../host/node/backup/node-backups.js';
+import { usableCores } from '../../host/node/node-limits.js';
 import { createNodeLogins } from '../../host/node/node-logins.js';
 import { AuditFile, type AuditSettings } from '../log/audit-file.js';
 
@@ -90,7 +91,11 @@ function startMember(start: Start, running: Running): void {
     ready: () => {
       logReady(log, settings, member.server?.localId ?? 0n);
       initDaemon.ready();
-      optimizeSooner(() => ({ appliedIndex: member.server?.appliedIndex ?? 0, ...member.sent() }));
+      const limits = { cores: usableCores(), memoryBytes: settings.member.memoryLimitBytes };
+      optimizeSooner(limits, () => ({
+        appliedIndex: member.server?.appliedIndex ?? 0,
+        ...member.sent(),
+      }));
     },
     failed: (message, isFlagError, remedy) => {
       const error = withVariableAdvice(message, program.fromVariables);

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
+import { AMPLE_BYTES } from '../../config/memory-budgets.js';
 
 const MODULE = JSON.stringify(new URL('./tiering.js', import.meta.url).href);
 const IS_MEASURED = /^(13|14)\.6\./.test(process.versions.v8);
@@ -14,6 +15,7 @@ const SYNCHRONOUS = ['--allow-natives-syntax', '--no-concurrent-recompilation', 
  */
 function outputOf(script, options = {}) {
   const { omitted = 'none', nodeFlags = [], before = '', work = { appliedIndex: 8000 } } = options;
+  const { cores = 1, memoryMib = 1024 } = options;
   const program = `
     const v8 = require('node:v8');
     const set = v8.setFlagsFromString;
@@ -29,7 +31,7 @@ function outputOf(script, options = {}) {
       globalThis.clearInterval = () => (check = () => {});
       const loop = { active: 50000 };
       performance.eventLoopUtilization = (start) => ({ active: loop.active - (start?.active ?? 0) });
-      optimizeSooner(() => totals);
+      optimizeSooner({ cores: ${cores}, memoryBytes: ${memoryMib} * 2 ** 20 }, () => totals);
       add(${JSON.stringify(work)});
       check();
       ${script}
@@ -112,12 +114,34 @@ if (IS_MEASURED) {
     ['inlining', '--trace-maglev-inlining', /inlining .*triple/i],
     ['peeling', '--trace-maglev-graph-building', /loop peeling/i],
   ]) {
-    test(`Maglev does no ${omitted}`, () => {
+    test(`on one core, Maglev does no ${omitted}`, () => {
       const nodeFlags = [trace];
       assert.doesNotMatch(outputOf(callsUntil('Maglev'), { nodeFlags }), line);
       assert.match(outputOf(callsUntil('Maglev'), { nodeFlags, omitted }), line);
     });
   }
+
+  test('Maglev inlines only with two cores and ample memory, and less than by default', () => {
+    const script = `
+      const steps = Array.from({ length: 12 }, (_, i) => 'step' + i);
+      const body = '(x) { return ' + 'x * 3 + '.repeat(8) + 'x; }';
+      const code = steps.map((name) => 'function ' + name + body).join('');
+      const sum = steps.map((name) => name + '(x)').join('+');
+      const hot = new Function(code + 'return function hot(x) { return ' + sum + '; }')();
+      for (let i = 0; !%ActiveTierIsMaglev(hot); i++) hot(1);`;
+    const options = { cores: 2, nodeFlags: ['--trace-maglev-inlining'] };
+    const refusal = /cannot inline .*step11.*bytecode size/;
+    assert.match(outputOf(script, options), refusal);
+    assert.doesNotMatch(outputOf(script, { ...options, omitted: 'cumulative' }), refusal);
+
+    const inlines = (cores, memoryMib) =>
+      !outputOf('console.log(flags.join())', { cores, memoryMib }).includes('no-maglev-inlining');
+    const mib = AMPLE_BYTES / 2 ** 20;
+    assert.deepEqual(
+      [inlines(2, mib), inlines(1.9, mib), inlines(2, mib - 1)],
+      [true, false, false],
+    );
+  });
 
   test('Turbofan does not compile a running loop', () => {
     const script = `

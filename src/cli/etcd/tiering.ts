@@ -1,6 +1,7 @@
 // When V8's optimizing compilers run in a process that is only a server.
 
 import { setFlagsFromString } from 'node:v8';
+import { AMPLE_BYTES } from '../../config/memory-budgets.js';
 
 /** Node 24 and 26, on which the effect was measured. Node 20 and 22 run without Maglev. */
 const MEASURED_V8_VERSIONS = ['13.6.', '14.6.'];
@@ -14,6 +15,11 @@ const TURBOFAN_ACTIVE_MS = 10_000;
 const BYTES_PER_OPERATION = 1024;
 const CHECK_INTERVAL_MS = 250;
 
+export interface Limits {
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
 /** The totals of a member. */
 export interface Work {
   readonly appliedIndex: number;
@@ -25,16 +31,19 @@ export interface Work {
  * A request runs about a thousand functions once each, and by default they stay unoptimized for hundreds
  * of requests. Call it when the member is ready, so that the code of the start is not compiled.
  */
-export function optimizeSooner(readWork: () => Work): void {
+export function optimizeSooner(limits: Limits, readWork: () => Work): void {
   const { v8, bun, deno } = process.versions;
   if (bun || deno || !MEASURED_V8_VERSIONS.some((version) => v8.startsWith(version))) return;
   setFlagsFromString('--invocation-count-for-maglev=60');
   setFlagsFromString('--minimum-invocations-after-ic-update=30');
   // These functions become due together. Under a CPU limit, compiling them must leave time for requests.
-  // Inlining would also cost a saturated member about 50 MiB.
-  setFlagsFromString('--no-maglev-inlining');
   setFlagsFromString('--no-maglev-loop-peeling');
   setFlagsFromString('--concurrent-maglev-max-threads=1');
+  // Inlining saves about 5 % of the CPU time, but takes longer to compile and costs 15 to 30 MiB.
+  const isSmall = limits.cores < 2 || limits.memoryBytes < AMPLE_BYTES;
+  setFlagsFromString(
+    isSmall ? '--no-maglev-inlining' : '--max-maglev-inlined-bytecode-size-cumulative=300',
+  );
   setFlagsFromString(`--invocation-count-for-turbofan=${TURBOFAN_CALLS}`);
   setFlagsFromString('--concurrent-turbofan-max-threads=1');
   // Long loops run in slices. Turbofan would often finish compiling one after its last slice.

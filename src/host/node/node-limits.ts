@@ -5,9 +5,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isError } from '../../base/is-error.js';
 import type { HostLimits } from '../host.js';
-import { cgroupMemoryLimitBytes } from './cgroup-memory.js';
+import { cgroupCpuLimit, cgroupMemoryLimitBytes } from './cgroup-limits.js';
 import { socketsOpen } from './socket-count.js';
-import { totalmem } from 'node:os';
+import { availableParallelism, totalmem } from 'node:os';
 
 /** What systems give at least, where the process cannot ask. */
 const OPEN_FILES_FALLBACK = 1024;
@@ -52,6 +52,11 @@ export function memoryLimitBytes(read: (path: string) => string = readText): num
   const cgroupBytes = cgroupMemoryLimitBytes(read);
   const limitBytes = Number.isFinite(cgroupBytes) ? cgroupBytes : process.constrainedMemory?.();
   return Math.min(totalmem(), limitBytes || Number.POSITIVE_INFINITY);
+}
+
+/** The cores of the machine, or the CPU limit of the process's cgroups if that is less. */
+export function usableCores(): number {
+  return Math.min(availableParallelism(), cgroupCpuLimit(readText));
 }
 
 export function openFilesFrom(text: string): number {

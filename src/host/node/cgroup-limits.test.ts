@@ -1,9 +1,9 @@
-// Memory limits in the layouts of cgroup v1 and v2, on a host and in a container.
+// Memory and CPU limits in the layouts of cgroup v1 and v2, on a host and in a container.
 
 import assert from 'node:assert/strict';
 import { totalmem } from 'node:os';
 import { test } from 'node:test';
-import { cgroupMemoryLimitBytes } from './cgroup-memory.js';
+import { cgroupCpuLimit, cgroupMemoryLimitBytes } from './cgroup-limits.js';
 import { memoryLimitBytes } from './node-limits.js';
 
 const V2 = '35 24 0:30 / /cg rw,nosuid shared:9 - cgroup2 cgroup2 rw,nsdelegate\n';
@@ -33,6 +33,23 @@ test('v1: the hierarchical limit, also where the mount starts at the cgroup', ()
     limit(groups, v1('/z'), { '/cg/memory/memory.stat': stat }),
     Number.POSITIVE_INFINITY,
   );
+});
+
+test('the lowest CPU quota of the cgroup and its ancestors, in v2 and v1', () => {
+  const cores = (cgroup, mountinfo, files) => {
+    const all = { '/proc/self/cgroup': cgroup, '/proc/self/mountinfo': mountinfo, ...files };
+    return cgroupCpuLimit((path) => all[path] ?? '');
+  };
+  const files = { '/cg/a/b/cpu.max': 'max 100000\n', '/cg/a/cpu.max': '15000 100000\n' };
+  assert.equal(cores('0::/a/b\n', V2, files), 0.15);
+  assert.equal(cores('0::/c\n', V2, files), Number.POSITIVE_INFINITY);
+  const groups = '6:cpuset:/y\n5:cpu,cpuacct:/x\n0::/\n';
+  const quota = (text) => ({
+    '/cg/cpu/x/cpu.cfs_quota_us': text,
+    '/cg/cpu/x/cpu.cfs_period_us': '100000\n',
+  });
+  assert.equal(cores(groups, v1('/'), quota('250000\n')), 2.5);
+  assert.equal(cores(groups, v1('/'), quota('-1\n')), Number.POSITIVE_INFINITY);
 });
 
 test('no cgroups, no limit', () => {
