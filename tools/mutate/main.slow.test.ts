@@ -16,6 +16,7 @@ export function countTo(end) {
   while (count !== end) count++;
   return count;
 }
+Object.freeze(countTo);
 `;
 
 test('it reports survivors, ends endless loops and selects changed lines', (t) => {

@@ -147,7 +147,8 @@ function returnValue(node: ts.Node): string[] {
 function statement(node: ts.Node): string[] {
   if (ts.isExpressionStatement(node)) {
     // A class without these statements does not compile.
-    const isInitializer = ts.isConstructorDeclaration(node.parent.parent);
+    const isInitializer =
+      ts.isBlock(node.parent) && ts.isConstructorDeclaration(node.parent.parent);
     return isInitializer && /^(super\(|this\.\w+ = )/.test(node.getText()) ? [] : [''];
   }
   // Forcing the condition already removes the only statement of a guard.
