@@ -79,3 +79,12 @@ test('long inputs give the same checksum with and without WebAssembly', () => {
   const args = ['-e', program, new URL('./crc32c.js', import.meta.url).href];
   assert.equal(Number(execFileSync(process.execPath, args, { input: bytes })), slowCrc32c(bytes));
 });
+
+test('the checksum of a view is right when it is the first one of a process', () => {
+  const script = `
+    const { crc32cOfView } = await import(${JSON.stringify(import.meta.resolve('./crc32c.js'))});
+    const view = new DataView(new TextEncoder().encode('.123456789').buffer);
+    console.log(crc32cOfView(0, view, 1, 10).toString(16));`;
+  const output = execFileSync(process.execPath, ['--input-type=module', '-e', script]);
+  assert.equal(output.toString(), 'e3069283\n');
+});

@@ -148,3 +148,16 @@ test('records in other layouts that protobuf allows are read', () => {
     if (expected !== undefined) assert.deepEqual({ ...record, ...expected }, record, name);
   }
 });
+
+test('the padding of a record is zero, also where the buffer held other records', () => {
+  const encoder = new RecordEncoder({ crc: 0, capacityBytes: 256 });
+  encoder.metadata(new Uint8Array(100).fill(0xff));
+  encoder.clear();
+  encoder.metadata(Uint8Array.of(1, 2, 3, 4, 5, 6, 7));
+  const padBytes = framePadBytes(encoder.bytes, 0);
+  assert.ok(padBytes > 0);
+  assert.equal(
+    hex(encoder.bytes.subarray(encoder.end - padBytes, encoder.end + 1)),
+    `${'00'.repeat(padBytes)}ff`,
+  );
+});
