@@ -118,14 +118,14 @@ test('a run finishes beside a job that creates users', async (t) => {
   const { ctl, auth } = await startApply(t);
   await auth.roleAdd({ name: 'app' });
   const roles = Array.from({ length: 300 }, (_, i) => `r${i}: []`);
-  const run = ctl('auth apply - --yes', `roles: {app: [{type: read, key: k}], ${roles}}`);
+  const run = ctl('auth apply - --yes', `roles: {app: [], ${roles}}`);
   const roleCount = async () => (await auth.roleList()).roles.length;
   for (const count of [2, 50, 100]) {
     while ((await roleCount()) < count && run.child.exitCode === null);
     await auth.userAdd({ name: `job${count}`, password: 'p' });
     await auth.userGrantRole({ user: `job${count}`, role: 'app' });
   }
-  assert.match(await run.output(), /applied 301 changes/);
+  assert.match(await run.output(), /applied 300 changes/);
 });
 
 test("a run warns of a wildcard, and of another file's temporary role, which stays", async (t) => {

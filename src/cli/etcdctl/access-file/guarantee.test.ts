@@ -28,6 +28,7 @@ import { executeStep } from './execution.js';
 import { parseAccessFile } from './parser.js';
 import { runPlan } from './plan-run.js';
 import { planAccess } from './planner.js';
+import { temporaryRoleName } from './temporary-roles.js';
 
 const PAIRS = countFrom('ACCESS_PAIRS', 60, { deep: 3000 });
 
@@ -220,7 +221,8 @@ function isRelated({ file, cluster }, method, message) {
   const name = message.user ?? message.name ?? message.role;
   if (file[kind].has(name) || isTemporary(name)) return true;
   if (/Add|Delete/.test(method)) return false;
-  return !method.includes('Grant') || cluster[kind].has(name);
+  if (!method.includes('Grant')) return true;
+  return kind === 'roles' ? cluster.roles.has(name) : cluster.users.get(name)?.roles.length > 0;
 }
 
 /** A run whose requests each wait for `advance`. It reads the store at its first one. */
@@ -333,10 +335,14 @@ test('a grant of a role and its widening do not both succeed, in any order', asy
 const permissions = (...keys) => keys.map((key) => ({ type: 'read', key }));
 const BEFORE_JOB = {
   roles: { app: permissions('a', 'b'), spare: [] },
-  users: { u: { roles: ['app'], 'password-env': 'x' }, old: { roles: [] } },
+  users: {
+    u: { roles: ['app'], 'password-env': 'x' },
+    old: { roles: ['spare'] },
+    fresh: { roles: [] },
+  },
 };
 const FILE_BESIDE_JOB = {
-  roles: { app: permissions('a', 'c'), web: permissions('w') },
+  roles: { app: permissions('a'), web: permissions('w') },
   users: { u: { roles: ['app', 'web'], 'password-env': 'x' } },
 };
 
@@ -368,6 +374,7 @@ test('a run finishes beside a job that creates and deletes other users and roles
     (auth) => auth.addRole('own'),
     grantKey('own', 'k'),
     grantRole('n', 'own'),
+    grantRole('fresh', 'app'),
     (auth) => auth.deleteUser('old'),
     (auth) => auth.deleteRole('spare'),
   ];
@@ -377,6 +384,9 @@ test('a run finishes beside a job that creates and deletes other users and roles
   }
   const shortLived = [addUser('n'), grantRole('n', 'app'), (auth) => auth.deleteUser('n')];
   assert.equal(await outcomeBeside(shortLived, { every: 6 }), 'applied');
+  const before = { ...BEFORE_JOB, roles: { ...BEFORE_JOB.roles, '__tenants/t': [] } };
+  const tenantUser = [addUser('n'), grantRole('n', '__tenants/t')];
+  assert.equal(await outcomeBeside(tenantUser, { before }), 'applied');
 });
 
 test('a run stops at a change that it cannot prove to be unrelated', async () => {
@@ -390,6 +400,11 @@ test('a run stops at a change that it cannot prove to be unrelated', async () =>
     (auth) => auth.addRole('__auth-apply/0'),
   ])
     assert.equal(await outcomeBeside([both(addUser('n'), hidden)]), 'overlapped');
+  const before = { ...BEFORE_JOB, users: { u: { roles: ['spare'], 'password-env': 'x' } } };
+  assert.equal(await outcomeBeside([(auth) => auth.deleteRole('spare')], { before }), 'overlapped');
+  const widened = { ...FILE_BESIDE_JOB, roles: { app: permissions('a', 'b', 'c'), web: [] } };
+  const newHolder = both(addUser('n'), grantRole('n', 'app'));
+  assert.equal(await outcomeBeside([newHolder], { after: widened }), 'overlapped');
   assert.equal(await outcomeBeside([addUser('n')], { prunes: true }), 'overlapped');
   const endless = Array.from({ length: 200 }, (_, index) => addUser(`n${index}`));
   assert.equal(await outcomeBeside(endless), 'overlapped');
@@ -410,4 +425,16 @@ test('a run stops if a new user would need other steps', async () => {
   const job = (role) => [(auth) => addUser('n')(auth) ?? grantRole('n', role)(auth)];
   assert.equal(await outcomeBeside(job('spare'), options), 'applied');
   assert.equal(await outcomeBeside(job('app'), options), 'overlapped');
+
+  // The run's own temporary role is not the job's work, and a user from before keeps its steps.
+  const withHolder = { ...options, before: { ...before, users: { old: { roles: ['app'] } } } };
+  for (let firstTurn = 1; firstTurn < 12; firstTurn++)
+    assert.equal(await outcomeBeside(job('spare'), { ...withHolder, firstTurn }), 'applied');
+});
+
+test('a run stops if a new user holds a role that it deletes', async () => {
+  const role = `__auth-apply/0/${temporaryRoleName([], 'app').split('/')[2]}`;
+  const before = { ...BEFORE_JOB, roles: { ...BEFORE_JOB.roles, [role]: [] } };
+  const job = [(auth) => addUser('n')(auth) ?? grantRole('n', role)(auth)];
+  assert.equal(await outcomeBeside(job, { before }), 'overlapped');
 });

@@ -36,6 +36,7 @@ export async function runPlan(
 ): Promise<Outcome> {
   const counts = revisionCounts(input.cluster, steps);
   let expectedRevision = input.authRevision;
+  let hasSeenOthers = false;
   const unrelatedChanges = new UnrelatedChanges(input, steps);
   const safeRevision = async (): Promise<number | undefined> => {
     const { authRevision } = await connection.rpc.auth.authStatus({}, connection.limit);
@@ -46,6 +47,7 @@ export async function runPlan(
     const revision = await safeRevision().catch(asEtcdError);
     if (revision instanceof EtcdError) return { kind: 'check-failed', doneCount, error: revision };
     if (revision === undefined) return { kind: 'overlapped', doneCount };
+    hasSeenOthers ||= revision !== expectedRevision;
     expectedRevision = revision;
     return undefined;
   };
@@ -57,8 +59,9 @@ export async function runPlan(
     const error = await executeStep(connection, step, passwords).catch(asEtcdError);
     if (error instanceof EtcdError) {
       // After any other error, the step itself may have raised the revision.
-      const cause = REFUSALS.includes(error.code) ? await check(index) : undefined;
-      if (cause?.kind === 'overlapped') return cause;
+      const isRefusal = REFUSALS.includes(error.code);
+      if (isRefusal && ((await check(index))?.kind === 'overlapped' || hasSeenOthers))
+        return { kind: 'overlapped', doneCount: index };
       return { kind: 'step-failed', doneCount: index, error };
     }
     expectedRevision += counts[index];

@@ -3,12 +3,12 @@
 // They may create users and roles that the file does not name, give those roles and permissions, and delete
 // users and roles outside the file. Each such change raises the auth revision by at least one. If they
 // account for its whole rise, nothing else has changed. The plan must also be the one that the run would
-// have made if it had seen them at its start.
+// have made if it had seen the new users and roles at its start.
 
 import { isDeepStrictEqual } from 'node:util';
 import { TENANTS_PREFIX } from '../../../auth/tenants.js';
 import { type Connection, grantOf, readRecords, type Records } from './cluster-reader.js';
-import { type ClusterAccess, FileError, isReservedRole, type Step } from './model.js';
+import { type ClusterAccess, type ClusterUser, isReservedRole, type Step } from './model.js';
 import { planAccess } from './planner.js';
 import type { PlanInput } from './target.js';
 
@@ -36,7 +36,7 @@ export class UnrelatedChanges {
     const { cluster, file } = this.input;
     const isNew = {
       role: (name: string) => !cluster.roles.has(name) && !this.isOwnRole(name),
-      user: (name: string) => !cluster.users.has(name) && !file.users.has(name),
+      user: (name: string) => this.isNewUser(name) && !file.users.has(name),
     };
     for (let attempt = 0; attempt < READ_ATTEMPTS_MAX; attempt++) {
       const { authRevision } = await rpc.auth.authStatus({}, limit);
@@ -48,9 +48,16 @@ export class UnrelatedChanges {
         countChanges(this.known.roles, current.roles) +
         countChanges(this.known.users, current.users);
       this.known = current;
-      return revision + count === authRevision && this.keepsPlan() ? authRevision : undefined;
+      const isUnrelated = revision + count === authRevision && !this.widens() && this.keepsPlan();
+      return isUnrelated ? authRevision : undefined;
     }
     return undefined;
+  }
+
+  /** A job may have created the user just before the run, and grants its roles next. */
+  private isNewUser(name: string): boolean {
+    const user = this.input.cluster.users.get(name);
+    return user === undefined || user.roles.length + user.memberships.length === 0;
   }
 
   /** A step may create or delete such a role. */
@@ -65,37 +72,31 @@ export class UnrelatedChanges {
     };
   }
 
-  private keepsPlan(): boolean {
-    try {
-      const steps = planAccess({ ...this.input, cluster: this.clusterWithChanges() });
-      return isDeepStrictEqual(steps, this.steps);
-    } catch (error) {
-      if (error instanceof FileError) return false;
-      throw error;
-    }
+  /** Whoever granted such a role to a new user may not have meant what this run adds to it. */
+  private widens(): boolean {
+    const held = new Set([...this.known.users.values()].flat());
+    return this.steps.some(
+      (step) => step.action === 'role grant-permission' && held.has(step.role),
+    );
   }
 
-  /** The cluster before the first step, if the other clients had acted first. */
-  private clusterWithChanges(): ClusterAccess {
-    const { cluster, file } = this.input;
-    const { known } = this;
-    const roles = new Map(
-      [...cluster.roles].filter(([name]) => known.roles.has(name) || this.isOwnRole(name)),
-    );
-    const users = new Map(
-      [...cluster.users].filter(([name]) => known.users.has(name) || file.users.has(name)),
-    );
-    for (const [name, permissions] of known.roles) {
-      if (!roles.has(name)) roles.set(name, permissions.map(grantOf));
-    }
-    for (const [name, held] of known.users) {
-      if (users.has(name)) continue;
-      // No step concerns the tenant of a user outside the file.
-      const ordinary = held.filter((role) => !role.startsWith(TENANTS_PREFIX));
-      users.set(name, { roles: ordinary, memberships: [] });
-    }
-    return { ...cluster, roles, users };
+  /** A step for a user or role that has been deleted is refused, which stops the run. */
+  private keepsPlan(): boolean {
+    const { cluster } = this.input;
+    const roles = [...this.known.roles].map(([name, held]) => [name, held.map(grantOf)] as const);
+    const users = [...this.known.users].map(([name, held]) => [name, userWith(held)] as const);
+    const extended: ClusterAccess = {
+      ...cluster,
+      roles: new Map([...cluster.roles, ...roles.filter(([name]) => !cluster.roles.has(name))]),
+      users: new Map([...cluster.users, ...users.filter(([name]) => this.isNewUser(name))]),
+    };
+    return isDeepStrictEqual(planAccess({ ...this.input, cluster: extended }), this.steps);
   }
+}
+
+/** No step concerns the tenant of a user outside the file. */
+function userWith(roles: readonly string[]): ClusterUser {
+  return { roles: roles.filter((role) => !role.startsWith(TENANTS_PREFIX)), memberships: [] };
 }
 
 function withoutContent(byName: ReadonlyMap<string, unknown>): Map<string, never[]> {
