@@ -74,7 +74,7 @@ function sourceModules(running: Running): Record<string, object> {
         wallUs: () => running().thread.clock.wallUs(),
       },
     },
-    'src/host/node/node-limits.js': { memoryLimitBytes: () => MEMORY_BYTES },
+    'src/host/node/node-limits.js': { memoryLimitBytes: () => MEMORY_BYTES, usableCores: () => 2 },
     'src/host/node/node-process.js': {
       sampleServerProcess: (registry: Registry) => {
         const { startedMs } = running();
