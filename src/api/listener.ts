@@ -111,7 +111,7 @@ export class Listener {
   private readonly metricsPorts: Port[] = [];
   private readonly peerPorts: Port[] = [];
   private readonly methods = new GrpcMethods();
-  readonly calls: CallMetrics;
+  private readonly calls: CallMetrics;
   private readonly meter: TrafficMeter | undefined;
   private readonly audit: AuditLog | undefined;
   readonly clientTls: TlsCredentials | undefined;

@@ -38,7 +38,6 @@ import { backupMetrics } from '../server/metrics/backup-metrics.js';
 import { reportListeners } from './listener-metrics.js';
 import { PeerTls } from './peer-tls.js';
 import type { PeerTlsOptions } from '../config/listen-options.js';
-import type { SentTotals } from '../rpc/grpc/call-metrics.js';
 
 export interface MemberPorts {
   readonly host: Host;
@@ -229,10 +228,6 @@ export class Member {
   /** What clients call, for who needs no network: only while it is ready. */
   get methods(): GrpcServer {
     return this.listener.grpc;
-  }
-
-  sent(): SentTotals {
-    return this.listener.calls.sent();
   }
 
   /** undefined before the data directory is open. */

@@ -91,11 +91,7 @@ function startMember(start: Start, running: Running): void {
     ready: () => {
       logReady(log, settings, member.server?.localId ?? 0n);
       initDaemon.ready();
-      const limits = { cores: usableCores(), memoryBytes: settings.member.memoryLimitBytes };
-      optimizeSooner(limits, () => ({
-        appliedIndex: member.server?.appliedIndex ?? 0,
-        ...member.sent(),
-      }));
+      optimizeSooner({ cores: usableCores(), memoryBytes: settings.member.memoryLimitBytes });
     },
     failed: (message, isFlagError, remedy) => {
       const error = withVariableAdvice(message, program.fromVariables);

@@ -9,12 +9,9 @@ const MODULE = JSON.stringify(new URL('./tiering.js', import.meta.url).href);
 const IS_MEASURED = /^(13|14)\.6\./.test(process.versions.v8);
 const SYNCHRONOUS = ['--allow-natives-syntax', '--no-concurrent-recompilation', '--no-use-osr'];
 
-/**
- * Runs `script` after `optimizeSooner`, without the flag that contains `omitted`. The member has done
- * `work` since then, and `check()` is one run of the interval.
- */
+/** Runs `script` after `optimizeSooner`, without the flag that contains `omitted`. */
 function outputOf(script, options = {}) {
-  const { omitted = 'none', nodeFlags = [], before = '', work = { appliedIndex: 8000 } } = options;
+  const { omitted = 'none', nodeFlags = [], before = '' } = options;
   const { cores = 1, memoryMib = 1024 } = options;
   const program = `
     const v8 = require('node:v8');
@@ -24,16 +21,7 @@ function outputOf(script, options = {}) {
     require('node:module').syncBuiltinESMExports();
     ${before}
     import(${MODULE}).then(({ optimizeSooner }) => {
-      const totals = { appliedIndex: 1e6, sentMessages: 5, sentBytes: 1024 };
-      const add = (work) => Object.keys(work).forEach((name) => (totals[name] += work[name]));
-      let check = () => {};
-      globalThis.setInterval = (run) => ((check = run), { unref() {} });
-      globalThis.clearInterval = () => (check = () => {});
-      const loop = { active: 50000 };
-      performance.eventLoopUtilization = (start) => ({ active: loop.active - (start?.active ?? 0) });
-      optimizeSooner({ cores: ${cores}, memoryBytes: ${memoryMib} * 2 ** 20 }, () => totals);
-      add(${JSON.stringify(work)});
-      check();
+      optimizeSooner({ cores: ${cores}, memoryBytes: ${memoryMib} * 2 ** 20 });
       ${script}
     });`;
   const output = { encoding: 'utf8', maxBuffer: 2 ** 26 };
@@ -51,7 +39,7 @@ const callsUntil = (tier) => `
 
 test('the tiering flags print nothing, and are set only on measured versions of V8', () => {
   const count = 'console.log(String(flags.length));';
-  assert.equal(outputOf(count), IS_MEASURED ? '11\n' : '0\n');
+  assert.equal(outputOf(count), IS_MEASURED ? '8\n' : '0\n');
   for (const versions of [
     "{ v8: '14.7.1' }",
     "{ v8: '13.6.1', bun: '1' }",
@@ -85,29 +73,6 @@ if (IS_MEASURED) {
     const [calls, defaultCalls] = withAndWithout('count-for-turbofan', callsUntil('Turbofan'));
     const expectedRatio = process.versions.v8.startsWith('13.') ? '1.6' : '1.0';
     assert.equal((calls / defaultCalls).toFixed(1), expectedRatio);
-  });
-
-  test('Turbofan waits for 8,000 operations, or for ten seconds of other work', () => {
-    const isOn = (work, activeMs = 0) => {
-      const script = `loop.active += ${activeMs}; check(); check(); console.log(flags.slice(10).join());`;
-      return { '--turbofan\n': true, '\n': false }[outputOf(script, { work })];
-    };
-    assert.equal(
-      isOn({ appliedIndex: 4000, sentMessages: 2999, sentBytes: 1_024_000 }, 9999),
-      false,
-    );
-    assert.equal(isOn({ appliedIndex: 4000, sentMessages: 3000, sentBytes: 1_024_000 }), true);
-    assert.equal(isOn({}, 10_000), true);
-  });
-
-  test('a function that was hot while Turbofan waited reaches it afterwards', () => {
-    const script = `${callsUntil('Turbofan')}
-      add({ appliedIndex: 8000 });
-      check();
-      for (let i = 0; i < 100000; i++) hot(i);
-      console.log(String(%ActiveTierIsTurbofan(hot)));`;
-    assert.equal(outputOf(script, { work: {} }), '100000\ntrue\n');
-    assert.equal(outputOf(script, { work: {}, omitted: 'force-emit' }), '100000\nfalse\n');
   });
 
   for (const [omitted, trace, line] of [

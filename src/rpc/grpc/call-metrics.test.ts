@@ -40,7 +40,7 @@ function countedWorld(areTimed = false) {
 }
 
 test('a unary call is started and handled, with a message each way and its bytes', () => {
-  const { world, registry, calls, figure } = countedWorld();
+  const { world, registry, figure } = countedWorld();
   world.raw().open().call(1, ECHO, 'abc').call(3, ECHO, 'x', ['refuse', '1']);
   world.settle();
   const method = 'grpc_method="Echo",grpc_service="test.Test",grpc_type="unary"';
@@ -52,7 +52,6 @@ test('a unary call is started and handled, with a message each way and its bytes
   assert.equal(figure('grpc_server_handled_total', `grpc_code="DataLoss",${method}`), 0);
   assert.match(registry.page(), /^etcd_network_client_grpc_received_bytes_total 4$/m);
   assert.match(registry.page(), /^etcd_network_client_grpc_sent_bytes_total 3$/m);
-  assert.deepEqual(calls.sent(), { sentMessages: 2, sentBytes: 3 });
 });
 
 test('an open stream is started and not handled; its end is one more message asked for', () => {

@@ -124,12 +124,6 @@ export interface CallMetricsOptions {
   readonly areTimed: boolean;
 }
 
-/** What a server has sent to its clients. */
-export interface SentTotals {
-  readonly sentMessages: number;
-  readonly sentBytes: number;
-}
-
 export class CallMetrics implements GrpcObserver {
   private readonly options: CallMetricsOptions;
   private readonly families: Families;
@@ -175,12 +169,6 @@ export class CallMetrics implements GrpcObserver {
   /** All series of the methods that `isListed`, before there is a call of them. */
   list(isListed: (path: string) => boolean): void {
     for (const path of this.options.methods.paths()) if (isListed(path)) this.callsOf(path);
-  }
-
-  sent(): SentTotals {
-    const { sent, bytes } = this.families;
-    const sentMessages = sent.series().reduce((sum, { value }) => sum + value.value, 0);
-    return { sentMessages, sentBytes: bytes.sent.value };
   }
 
   /** HOT: bench/load range. */
