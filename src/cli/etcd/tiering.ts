@@ -23,7 +23,7 @@ export function optimizeSooner(limits: Limits): void {
   // These functions become due together. Under a CPU limit, compiling them must leave time for requests.
   setFlagsFromString('--no-maglev-loop-peeling');
   setFlagsFromString('--concurrent-maglev-max-threads=1');
-  // Inlining saves about 5 % of the CPU time, but takes longer to compile and costs 15 to 50 MiB.
+  // Inlining saves about 5 % of the CPU time, but takes longer to compile and costs 15 to 60 MiB.
   const isSmall = limits.cores < 2 || limits.memoryBytes < AMPLE_BYTES;
   setFlagsFromString(
     isSmall ? '--no-maglev-inlining' : '--max-maglev-inlined-bytecode-size-cumulative=300',
