@@ -1,9 +1,9 @@
 // Proves that other clients' changes during a run do not affect its plan, as beside a job that creates users.
 //
-// They may create users and roles that the file does not name, give those roles and permissions, and delete
-// users and roles outside the file. Each such change raises the auth revision by at least one. If they
-// account for its whole rise, nothing else has changed. The plan must also be the one that the run would
-// have made if it had seen the new users and roles at its start.
+// They may create and delete users and roles that the file does not name, and make grants to the new ones.
+// Each such change raises the auth revision by at least one. If they account for its whole rise, nothing
+// else has changed. The run must also add no permission to a new user's role, and its plan must be the one
+// that it would have made if it had seen the new users and roles at its start.
 
 import { isDeepStrictEqual } from 'node:util';
 import { TENANTS_PREFIX } from '../../../auth/tenants.js';
