@@ -34,7 +34,7 @@ const callsUntil = (tier) => `
   function triple(x) { return x * 3; }
   function hot(x) { let sum = 0; for (let i = 0; i < 2; i++) sum += triple(x); return sum + x; }
   let calls = 0;
-  while (!%ActiveTierIs${tier}(hot) && calls < 100000) hot(++calls);
+  while (!%ActiveTierIs${tier}(hot) && calls < 1000000) hot(++calls);
   console.log(String(calls));`;
 
 test('the tiering flags print nothing, and are set only on measured versions of V8', () => {
@@ -73,6 +73,13 @@ if (IS_MEASURED) {
     const [calls, defaultCalls] = withAndWithout('count-for-turbofan', callsUntil('Turbofan'));
     const expectedRatio = process.versions.v8.startsWith('13.') ? '1.6' : '1.0';
     assert.equal((calls / defaultCalls).toFixed(1), expectedRatio);
+  });
+
+  test('with less than a core, Turbofan compiles a function six times later', () => {
+    const [limited, calls] = [0.9, 1].map((cores) =>
+      Number(outputOf(callsUntil('Turbofan'), { cores })),
+    );
+    assert.equal(Math.round(limited / calls), 6);
   });
 
   for (const [omitted, trace, line] of [

@@ -28,8 +28,9 @@ export function optimizeSooner(limits: Limits): void {
   setFlagsFromString(
     isSmall ? '--no-maglev-inlining' : '--max-maglev-inlined-bytecode-size-cumulative=300',
   );
-  // Turbofan pays off only under a heavy load. This is Node 26's default; 30000 slowed a first burst.
-  setFlagsFromString('--invocation-count-for-turbofan=16000');
+  // Turbofan pays off only under a heavy load. 16000 is Node 26's default; 30000 slowed a first burst.
+  // Below one core, its thread uses up the CPU quota of the requests, so its work is spread wider.
+  setFlagsFromString(`--invocation-count-for-turbofan=${limits.cores < 1 ? 100_000 : 16_000}`);
   setFlagsFromString('--concurrent-turbofan-max-threads=1');
   // Long loops run in slices. Turbofan would often finish compiling one after its last slice.
   setFlagsFromString('--no-osr-from-maglev');
