@@ -5,10 +5,16 @@ import { test } from 'node:test';
 import { boltBackends } from '../../test/doubles/bolt-backends.js';
 import { MvccWorld } from '../../test/doubles/mvcc-world.js';
 import { SEED } from '../../test/harness/run-settings.js';
-import { fromLatin1 } from '../base/bytes.js';
+import { fromLatin1, latin1 } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
-import { newPutRequest, newRequestOp, newTxnRequest } from '../wire/gen/etcdserverpb.js';
+import {
+  newPutRequest,
+  newRangeRequest,
+  newRequestOp,
+  newTxnRequest,
+} from '../wire/gen/etcdserverpb.js';
 import { decodeKeyValue, encodeKeyValue } from '../wire/gen/mvccpb.js';
+import { keyValuesOf } from './response.js';
 
 const COUNT = 1000;
 
@@ -66,6 +72,51 @@ test('a first list scans nearby revisions, and the third reads nothing', () => {
   const before = { ...counts };
   assert.deepEqual(world.texts('k', 'l'), expected);
   assert.ok(counts.lookups + counts.scanned - before.lookups - before.scanned < 20);
+});
+
+/** Lists the keys once, so that the next read admits them, and records the offers to the value cache. */
+function offersAfterFirstList(world) {
+  const { values, index } = world.store.source;
+  const { offerSmall } = values;
+  const offered = [];
+  world.texts('k', 'l');
+  values.offerSmall = (id, ...rest) => {
+    offered.push(index.key(id));
+    offerSmall.call(values, id, ...rest);
+  };
+  return offered;
+}
+
+test('the value cache gets the records in key order, in slices', () => {
+  const world = worldOf();
+  const offered = offersAfterFirstList(world);
+  // A list asks for the state of the disk at the start of each slice.
+  const countsAtSlices = new Set();
+  observe(world, () => Boolean(countsAtSlices.add(offered.length)));
+  world.texts('k', 'l');
+  assert.ok(countsAtSlices.size > COUNT / 64, `${countsAtSlices.size}`);
+  assert.ok(offered.length > COUNT - 20, `${offered.length}`);
+  assert.deepEqual(offered, [...offered].sort());
+});
+
+test('overlapping lists add each record to the value cache once', () => {
+  const world = worldOf();
+  const offered = offersAfterFirstList(world);
+  // A list that waits for the disk lets the others run.
+  let looks = 0;
+  observe(world, () => ++looks % 200 > 0);
+  const responses = [];
+  for (let i = 0; i < 3; i++)
+    world.store.range(newRangeRequest({ key: 'k', rangeEnd: 'l' }), (one) => responses.push(one));
+  world.time.runUntil(() => responses.length === 3);
+  assert.ok(offered.length > COUNT - 20, `${offered.length}`);
+  assert.equal(new Set(offered).size, offered.length);
+  const expected = worldOf().texts('k', 'l');
+  for (const response of responses) {
+    const texts = keyValuesOf(response).map(({ key, value }) => `${key}=${latin1(value)}`);
+    assert.deepEqual(texts, expected);
+  }
+  assert.deepEqual(world.texts('k', 'l'), expected);
 });
 
 test('a list looks up distant revisions, and stops scanning over large records of other keys', () => {

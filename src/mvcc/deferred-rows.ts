@@ -4,6 +4,7 @@
 // The index knows the size of each key's newest record. A list can therefore reserve the space first, and
 // then read the records in file order, each page once and without filling the page cache.
 // Records with nearby revisions come from one scan, and the others from a lookup each.
+// The value cache gets them afterwards in key order, so that later lists read its memory sequentially.
 
 import { MVCC_FETCH_VALUES } from '../base/limits.js';
 import type { Revision } from '../base/units.js';
@@ -38,6 +39,7 @@ export class DeferredRows {
   private order = new Float64Array(0);
   private next = 0;
   private fetchedEnd = 0;
+  private offered = 0;
   private skippableBytes = 0;
 
   constructor(source: RecordSource, revision: Revision) {
@@ -71,7 +73,7 @@ export class DeferredRows {
       if (!isFetched && this.isDense() && this.scan(slice)) return 'again';
       if (this.next === start && this.lookUp(slice)) return 'again';
     }
-    return 'done';
+    return this.offerToCache(slice);
   }
 
   /** Reads the pages of the next rows in the background, after `run` has returned 'fetch'. */
@@ -142,9 +144,23 @@ export class DeferredRows {
       source.onMismatch(describeMismatch(index, at, record, source.fields));
     }
     place.set(record);
-    if (index.isUnchangedSince(id, revision)) source.values.offerSmall(id, index, record);
     this.next++;
     // The client was charged when the row was added.
     return slice.isOver(VISITS_PER_VALUE, 0);
+  }
+
+  private offerToCache(slice: Slice): Progress {
+    const { index, values } = this.source;
+    while (this.offered < this.ids.length) {
+      const row = this.offered++;
+      const id = this.ids[row];
+      // Another list may have cached the record since the row was added.
+      if (index.isUnchangedSince(id, this.revision) && !values.has(id)) {
+        index.get(id, this.revision);
+        values.offerSmall(id, index, this.places[row]);
+      }
+      if (slice.isOver(VISITS_PER_VALUE, 0)) return 'again';
+    }
+    return 'done';
   }
 }
