@@ -94,9 +94,22 @@ test('the value cache gets the records in key order, in slices', () => {
   const countsAtSlices = new Set();
   observe(world, () => Boolean(countsAtSlices.add(offered.length)));
   world.texts('k', 'l');
-  assert.ok(countsAtSlices.size > COUNT / 64, `${countsAtSlices.size}`);
-  assert.ok(offered.length > COUNT - 20, `${offered.length}`);
+  const slices = countsAtSlices.size;
+  assert.ok(slices > COUNT / 64 && slices < COUNT / 8, `${slices}`);
+  assert.equal(offered.length, COUNT);
   assert.deepEqual(offered, [...offered].sort());
+});
+
+test('a record that is replaced during a list does not enter the value cache', () => {
+  const world = worldOf();
+  const offered = offersAfterFirstList(world);
+  let isReplaced = false;
+  observe(world, ({ scanned }) => {
+    if (scanned > 0 && !isReplaced) isReplaced = Boolean(world.put('k999'));
+    return true;
+  });
+  world.texts('k', 'l');
+  assert.deepEqual([isReplaced, offered.at(-1)], [true, 'k998']);
 });
 
 test('overlapping lists add each record to the value cache once', () => {
