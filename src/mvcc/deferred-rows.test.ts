@@ -114,7 +114,11 @@ test('a record that is replaced during a list does not enter the value cache', (
 
 test('overlapping lists add each record to the value cache once', () => {
   const world = worldOf();
-  const offered = offersAfterFirstList(world);
+  const { valueCacheBytes, valueCacheHits, valueCacheMisses } = world.metrics;
+  const single = worldOf();
+  single.texts('k', 'l');
+  const expected = single.texts('k', 'l');
+  world.texts('k', 'l');
   // A list that waits for the disk lets the others run.
   let looks = 0;
   observe(world, () => ++looks % 200 > 0);
@@ -122,9 +126,9 @@ test('overlapping lists add each record to the value cache once', () => {
   for (let i = 0; i < 3; i++)
     world.store.range(newRangeRequest({ key: 'k', rangeEnd: 'l' }), (one) => responses.push(one));
   world.time.runUntil(() => responses.length === 3);
-  assert.ok(offered.length > COUNT - 20, `${offered.length}`);
-  assert.equal(new Set(offered).size, offered.length);
-  const expected = worldOf().texts('k', 'l');
+  assert.equal(valueCacheBytes.value, single.metrics.valueCacheBytes.value);
+  // Rows before a list's first miss of the page cache are not counted.
+  assert.ok(valueCacheHits.value + valueCacheMisses.value > 4 * COUNT - 20);
   for (const response of responses) {
     const texts = keyValuesOf(response).map(({ key, value }) => `${key}=${latin1(value)}`);
     assert.deepEqual(texts, expected);

@@ -154,8 +154,7 @@ export class DeferredRows {
     while (this.offered < this.ids.length) {
       const row = this.offered++;
       const id = this.ids[row];
-      // Another list may have cached the record since the row was added.
-      if (index.isUnchangedSince(id, this.revision) && !values.has(id)) {
+      if (index.isUnchangedSince(id, this.revision)) {
         index.get(id, this.revision);
         values.offerSmall(id, index, this.places[row]);
       }
