@@ -7,8 +7,6 @@ import { pageOverflow, viewOf } from './page.js';
 const WINDOW_PAGES = 32;
 /** Read at a scattered position. Each consecutive read doubles, because runs in a reused file are short. */
 const FIRST_READ_PAGES = 4;
-/** A larger read would not show whether the disk is cold (host/node/cached-reads.ts). */
-const READ_PAGES_MAX = 16;
 
 export class ScanWindow {
   readonly bytes: Uint8Array;
@@ -43,7 +41,7 @@ export class ScanWindow {
     const grown = isConsecutive ? 2 * (this.end - this.first) : 0;
     const pages = Math.min(
       Math.max(grown, isLookup ? this.lastSpan : FIRST_READ_PAGES),
-      READ_PAGES_MAX,
+      WINDOW_PAGES,
     );
     if (page < this.first || page >= this.end) this.read(page, pages);
     if (page >= this.end) return -1;
