@@ -18,7 +18,7 @@ export const USAGE = `Usage:
     Show the help information about etcd.
 
   etcd --config-file
-    Path to the server configuration file. Other flags and environment variables are then ignored.
+    Path to the server configuration file. Most other flags and environment variables are then ignored.
 
   etcd gateway
     Run a TCP proxy that forwards client connections to reachable members.
