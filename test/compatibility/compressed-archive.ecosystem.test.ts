@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { untilArchived } from '../harness/backup-archive.js';
 import { imageOf, newMember } from '../harness/built-server.js';
 import { startCluster } from '../harness/cluster-processes.js';
-import { until } from '../harness/eventually.js';
+import { eventually, until } from '../harness/eventually.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { ROOT } from '../harness/oracles.js';
 import { checkoutOf } from '../harness/release-checkout.js';
@@ -126,6 +126,8 @@ test('a compressing follower uploads in place of a leader of 0.7.0', { skip }, a
   elect(old);
   const latest = await write(old, url);
   assert.equal(versions(), 'v1,v2');
-  await until(() => run(ROOT, 'etcdutl backup list URL').text.includes('continued by timeline 2'));
+  await eventually(() =>
+    assert.match(run(ROOT, 'etcdutl backup list URL').text, /continued by timeline 2/),
+  );
   assert.match(run(ROOT, 'etcdutl backup restore URL --data-dir=out').text, latest);
 });
