@@ -22,37 +22,37 @@ function surveysUntil(endSeconds, events = {}, during = {}) {
 
 const activity = (schedule, nowMs) => schedule.onActivity(nowMs);
 const request = (schedule) => schedule.request();
-const busyFrom = (first) => [0, 5, 10, 15, 20, 25, 30].map((second) => first + second);
+const busyFrom = (first) => Array.from({ length: 11 }, (_, at) => first + 5 * at);
 
-test('after 30 s without activity, a member lists the archive every five minutes', () => {
-  assert.deepEqual(surveysUntil(700), [...busyFrom(0), 330, 630]);
+test('after 50 s without activity, a member lists the archive every five minutes', () => {
+  assert.deepEqual(surveysUntil(700), [...busyFrom(0), 350, 650]);
 });
 
 test('activity delays the pause, and adds no survey before it', () => {
-  assert.deepEqual(surveysUntil(340, { 7: activity }), [...busyFrom(0), 35, 40, 340]);
+  assert.deepEqual(surveysUntil(360, { 7: activity }), [...busyFrom(0), 55, 60, 360]);
 });
 
 test('activity ends the pause after a second, and delays no survey', () => {
-  assert.deepEqual(surveysUntil(400, { 100: activity }).slice(7), busyFrom(101));
-  assert.deepEqual(surveysUntil(400, { 330: activity }).slice(7), busyFrom(330));
-  assert.deepEqual(surveysUntil(400, {}, { 330: activity }).slice(7), busyFrom(330));
+  assert.deepEqual(surveysUntil(420, { 100: activity }).slice(11), busyFrom(101));
+  assert.deepEqual(surveysUntil(420, { 350: activity }).slice(11), busyFrom(350));
+  assert.deepEqual(surveysUntil(420, {}, { 350: activity }).slice(11), busyFrom(350));
 });
 
 test('a request ends the pause at once', () => {
-  assert.deepEqual(surveysUntil(400, { 100: request }).slice(7), busyFrom(100));
+  assert.deepEqual(surveysUntil(420, { 100: request }).slice(11), busyFrom(100));
 });
 
 test('a new timeline, or a request during a survey, gets another survey after a second', () => {
   for (const event of [request, () => 'new timeline'])
-    assert.deepEqual(surveysUntil(400, {}, { 330: event }).slice(7), [330, ...busyFrom(331)]);
+    assert.deepEqual(surveysUntil(420, {}, { 350: event }).slice(11), [350, ...busyFrom(351)]);
 });
 
 test('activity ends the idle state before the next survey', () => {
   const schedule = new SurveySchedule();
   schedule.onStart(0);
-  schedule.onEnd(30_000, false);
+  schedule.onEnd(50_000, false);
   assert.equal(schedule.isIdle, true);
-  schedule.onActivity(40_000);
+  schedule.onActivity(60_000);
   assert.equal(schedule.isIdle, false);
 });
 

@@ -10,8 +10,8 @@ import {
   BACKUP_SURVEY_MS,
 } from '../base/limits.js';
 
-/** Long enough for one more full check after the last activity. */
-const IDLE_AFTER_MS = BACKUP_CHECK_MS + 2 * BACKUP_SURVEY_MS;
+/** Two more checks follow the last activity: another timeline has ended if both find the same tip. */
+const IDLE_AFTER_MS = 2 * (BACKUP_CHECK_MS + BACKUP_SURVEY_MS);
 
 export class SurveySchedule {
   /** The last survey came after a period without activity, and there has been none since. */

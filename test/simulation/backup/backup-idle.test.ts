@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { BackupError } from '../../../src/host/object-store.js';
+import { readHistories } from '../../../src/restore/archive-reader.js';
+import { Lineage } from '../../../src/storage/archive/lineage.js';
 import { metric, scenarioIn } from './backup-scenario.js';
 
 const MINUTE_MS = 60_000;
@@ -170,3 +172,28 @@ scenario('a busy follower finds a lost segment, and watches until its repair', a
   await cluster.sleep(MINUTE_MS);
   assert.equal(metric(follower, 'damaged'), 0);
 });
+
+for (const lateMs of [4000, 9000, 14_000, 19_000]) {
+  scenario(
+    `a segment that reaches the former timeline ${lateMs} ms late leaves one history within a minute`,
+    async (cluster) => {
+      await cluster.begin(1);
+      await cluster.write('old', 3);
+      const { objects } = cluster.bucket;
+      const name = [...objects.keys()].findLast((each) => /\.seg/.test(each));
+      const segment = objects.get(name);
+      const [member] = cluster.members;
+      member.running.reconfigure({ backup: cluster.backupOptions({ isCompressed: true }) });
+      objects.delete(name);
+      await cluster.crashFor(member, 100);
+      await cluster.sleep(lateMs);
+      objects.set(name, segment);
+      await cluster.write('new', 1, MINUTE_MS);
+      const heads = new Lineage(await readHistories(cluster.archive)).heads();
+      assert.deepEqual(
+        heads.map(({ timeline }) => timeline.number),
+        [2],
+      );
+    },
+  );
+}
