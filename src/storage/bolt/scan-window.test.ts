@@ -42,7 +42,7 @@ test('the read-ahead doubles along a run, and starts again after a jump or a com
   check(10);
   window.invalidate();
   check(10);
-  assert.deepEqual(reads, [4, 8, 16, 16, 16, 16, 16, 4, 4]);
+  assert.deepEqual(reads, [4, 8, 16, 32, 32, 4, 4]);
 });
 
 test('leaves of every span are whole, unless they exceed the window or the file', () => {
