@@ -118,7 +118,8 @@ for (const [binaries, binary, name] of [
     await new ClusterProcesses(all).assertEqualHashes();
     assert.match(leader.logText, /"sent database snapshot"/);
     const wrong = /rejected connection|"level":"(panic|fatal)"/;
-    for (const member of all) assert.doesNotMatch(member.logText, wrong, member.name);
+    for (const { logText, name } of all)
+      for (const line of logText.split('\n')) assert.doesNotMatch(line, wrong, `${name}: ${line}`);
   });
 }
 
