@@ -28,9 +28,12 @@ export const Code = {
 
 export type StatusCode = (typeof Code)[keyof typeof Code];
 
+/** By code. */
+const CODE_KEYS = Object.keys(Code);
+
 /** A code as Go prints it: `NotFound`. */
 export function codeName(code: StatusCode): string {
-  const name = Object.entries(Code).find(([, each]) => each === code)?.[0] ?? 'unknown';
+  const name = CODE_KEYS[code] ?? 'unknown';
   return name === 'ok' ? 'OK' : `${name[0]?.toUpperCase()}${name.slice(1)}`;
 }
 

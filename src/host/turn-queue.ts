@@ -12,7 +12,6 @@ const ROUNDS_MAX = 16;
 
 export class TurnQueue {
   private waiting: (() => void)[] = [];
-  private spare: (() => void)[] = [];
   private isDraining = false;
 
   /** Returns true when this is the first one: the caller arranges for `drain`. */
@@ -37,10 +36,8 @@ export class TurnQueue {
   private runRounds(): boolean {
     for (let round = 0; round < ROUNDS_MAX && this.waiting.length > 0; round++) {
       const batch = this.waiting;
-      this.waiting = this.spare;
+      this.waiting = [];
       for (let i = 0; i < batch.length; i++) batch[i]?.();
-      batch.length = 0;
-      this.spare = batch;
     }
     return this.waiting.length > 0;
   }

@@ -148,7 +148,7 @@ export class AppendEncoder {
 }
 
 function endOf({ entries, index }: Message): Index {
-  return entries[entries.length - 1]?.index ?? index;
+  return entries.at(-1)?.index ?? index;
 }
 
 /** The receiver's end of one connection. */

@@ -189,7 +189,7 @@ export class RaftLog {
 
   /** The entries are handed out: their bytes count until `appliedTo`. */
   acceptApplying(entries: readonly Entry[]): void {
-    const last = entries[entries.length - 1];
+    const last = entries.at(-1);
     if (last === undefined) return;
     if (last.index > this.committed) {
       const range = `[prevApplying(${this.applying}), committed(${this.committed})]`;

@@ -355,8 +355,12 @@ export class PlaceInLine {
   private tailRequest(maxCreateRevision: number): RangeRequest {
     const { prefix, capacity = 1 } = this.options;
     return newRangeRequest({
-      ...{ key: prefix, rangeEnd: prefixEnd(prefix), limit: capacity + 1, keysOnly: true },
-      ...{ sortTarget: SORT_BY_CREATION, sortOrder: DESCEND },
+      key: prefix,
+      rangeEnd: prefixEnd(prefix),
+      limit: capacity + 1,
+      keysOnly: true,
+      sortTarget: SORT_BY_CREATION,
+      sortOrder: DESCEND,
       maxCreateRevision,
     });
   }

@@ -176,16 +176,14 @@ export class WatcherIndex {
   watchersCount = 0;
   private readonly single = new Map<string, Interest>();
   private readonly ranges = new RangeTree<Interest>();
-  private readonly found: Interest[] = [];
 
   isEmpty(): boolean {
     return this.interests.length === 0;
   }
 
-  /** Interests whose range holds `key`; the array is used again by the next call. HOT. */
+  /** Interests whose range holds `key`. HOT. */
   around(key: string): readonly Interest[] {
-    const found = this.found;
-    found.length = 0;
+    const found: Interest[] = [];
     let interest = this.single.get(key);
     for (; interest !== undefined; interest = interest.sibling) found.push(interest);
     this.ranges.around(key, found);

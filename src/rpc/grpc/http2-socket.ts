@@ -134,7 +134,7 @@ export class Flusher {
       this.timers.after(0, this.run);
       return;
     }
-    this.dirty.length = 0;
+    this.dirty = [];
     this.dirtyAt = 0;
     this.isArranged = false;
   };

@@ -66,7 +66,7 @@ export class RequestTimes {
 
   /** HOT: bench/load. Whether it was answered, or nobody knows what became of it. */
   ended(kind: number, success: boolean, sinceUs: number, call?: CallOrigin): void {
-    const last = this.groups[this.groups.length - 1];
+    const last = this.groups.at(-1);
     if (last?.sinceUs === sinceUs && last.kind === kind && last.success === success) {
       last.count++;
       last.largest = largestOf(last);

@@ -26,7 +26,7 @@ export class SharedTimes {
   /** HOT: bench/load put. */
   add(kind: number, success: boolean): void {
     this.count++;
-    const last = this.runs[this.runs.length - 1];
+    const last = this.runs.at(-1);
     if (last?.kind === kind && last.success === success) last.count++;
     else this.runs.push({ kind, success, count: 1 });
   }

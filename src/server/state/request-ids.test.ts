@@ -16,3 +16,11 @@ test('ids carry the member in 16 bits and start at the wall clock', () => {
   assert.equal(ids.ownCounter(ids.whole(counter)), counter);
   assert.equal(ids.ownCounter(0x20fea1fcb1af5003n), undefined);
 });
+
+test('a member owns exactly the IDs with its 16 bits', () => {
+  const ids = new RequestIds(0xf0fdn, 0);
+  assert.equal(ids.ownCounter(0xf0fcffffffffffffn), undefined);
+  assert.equal(ids.ownCounter(0xf0fd000000000000n), 0);
+  assert.equal(ids.ownCounter(0xf0fdffffffffffffn), 2 ** 48 - 1);
+  assert.equal(ids.ownCounter(0xf0fe000000000000n), undefined);
+});

@@ -17,11 +17,16 @@ export class RequestIds {
   /** Low 48 bits of the last id given out. */
   private counter: number;
   private readonly start: number;
+  /** The lowest and the highest ID of this member. */
+  private readonly lowest: bigint;
+  private readonly highest: bigint;
 
   constructor(memberId: MemberId, wallMs: number) {
     this.origin = Number(BigInt.asUintN(16, memberId));
     this.counter = (Math.floor(wallMs) % 2 ** 40) * 256;
     this.start = this.counter;
+    this.lowest = this.whole(0);
+    this.highest = this.whole(COUNTER_END - 1);
   }
 
   /** The counter part of the next id. */
@@ -52,7 +57,7 @@ export class RequestIds {
 
   /** Counter part of an id that this member gave out; undefined if another member did. */
   ownCounter(id: bigint): number | undefined {
-    if (Number(id >> BigInt(COUNTER_BITS)) !== this.origin) return undefined;
-    return Number(BigInt.asUintN(COUNTER_BITS, id));
+    if (id < this.lowest || id > this.highest) return undefined;
+    return Number(id - this.lowest);
   }
 }

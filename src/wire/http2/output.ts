@@ -76,7 +76,7 @@ export class Output {
     if (this.at === this.rangeStart) return;
     this.chunks.push(this.slab.bytes.subarray(this.rangeStart, this.at));
     this.rangeStart = this.at;
-    if (this.slabsUsed[this.slabsUsed.length - 1] !== this.slab) {
+    if (this.slabsUsed.at(-1) !== this.slab) {
       this.slabsUsed.push(this.slab);
       this.slab.users++;
     }

@@ -182,7 +182,7 @@ export class StreamSender {
       else budget -= this.advance(stream, output, budget);
     }
     if (this.readyAt === this.ready.length) {
-      this.ready.length = 0;
+      this.ready = [];
       this.readyAt = 0;
     } else if (this.readyAt > 1024) {
       this.ready = this.ready.slice(this.readyAt);
@@ -343,7 +343,7 @@ export class StreamSender {
       stream.itemAt = 0;
     }
     if (stream.queueAt === queue.length) {
-      queue.length = 0;
+      stream.queue = [];
       stream.pile = undefined;
       stream.queueAt = 0;
     } else if (stream.queueAt > 256) {

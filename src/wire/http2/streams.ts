@@ -103,7 +103,7 @@ export class Http2Stream {
 
   // Below: for sending.ts.
   headersToSend: OutgoingHeaders | undefined = undefined;
-  readonly queue: QueueItem[] = [];
+  queue: QueueItem[] = [];
   /** First item of the queue that is not sent, and how many of its bytes are. */
   queueAt = 0;
   itemAt = 0;
