@@ -59,6 +59,18 @@ if (IS_MEASURED) {
     assert.ok(3 * calls < defaultCalls, `${calls} and ${defaultCalls}`);
   });
 
+  test('with less than a core, Maglev compiles a function later, and still sooner than by default', () => {
+    const [calls, limited, defaultCalls] = [
+      { cores: 1 },
+      { cores: 0.9 },
+      { cores: 0.9, omitted: 'count-for-maglev' },
+    ].map((options) => Number(outputOf(callsUntil('Maglev'), options)));
+    assert.ok(
+      2 * calls < limited && limited < defaultCalls,
+      `${calls}, ${limited} and ${defaultCalls}`,
+    );
+  });
+
   test('a new shape of an argument postpones Maglev only briefly', () => {
     const script = `
       function hot(object) { return object.a + object.a + object.a; }

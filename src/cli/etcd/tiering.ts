@@ -18,7 +18,9 @@ export interface Limits {
 export function optimizeSooner(limits: Limits): void {
   const { v8, bun, deno } = process.versions;
   if (bun || deno || !MEASURED_V8_VERSIONS.some((version) => v8.startsWith(version))) return;
-  setFlagsFromString('--invocation-count-for-maglev=60');
+  // Below one core, the compiler threads use up the CPU quota of the requests, so their work is spread wider.
+  const isThrottled = limits.cores < 1;
+  setFlagsFromString(`--invocation-count-for-maglev=${isThrottled ? 250 : 60}`);
   setFlagsFromString('--minimum-invocations-after-ic-update=30');
   // These functions become due together. Under a CPU limit, compiling them must leave time for requests.
   setFlagsFromString('--no-maglev-loop-peeling');
@@ -29,8 +31,7 @@ export function optimizeSooner(limits: Limits): void {
     isSmall ? '--no-maglev-inlining' : '--max-maglev-inlined-bytecode-size-cumulative=300',
   );
   // Turbofan pays off only under a heavy load. 16000 is Node 26's default; 30000 slowed a first burst.
-  // Below one core, its thread uses up the CPU quota of the requests, so its work is spread wider.
-  setFlagsFromString(`--invocation-count-for-turbofan=${limits.cores < 1 ? 100_000 : 16_000}`);
+  setFlagsFromString(`--invocation-count-for-turbofan=${isThrottled ? 100_000 : 16_000}`);
   setFlagsFromString('--concurrent-turbofan-max-threads=1');
   // Long loops run in slices. Turbofan would often finish compiling one after its last slice.
   setFlagsFromString('--no-osr-from-maglev');
