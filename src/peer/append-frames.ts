@@ -11,6 +11,7 @@
 
 import type { Arena } from '../base/arena.js';
 import { readU64BigEndian, writeU64BigEndian } from '../base/bytes.js';
+import { lastOf } from '../base/last-of.js';
 import { PEER_FRAME_BYTES_MAX, PEER_FRAME_ENTRIES_MAX } from '../base/limits.js';
 import type { Index, MemberId, Term } from '../base/units.js';
 import {
@@ -148,7 +149,7 @@ export class AppendEncoder {
 }
 
 function endOf({ entries, index }: Message): Index {
-  return entries.at(-1)?.index ?? index;
+  return lastOf(entries)?.index ?? index;
 }
 
 /** The receiver's end of one connection. */

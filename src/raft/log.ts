@@ -9,6 +9,7 @@
 // Source: Raft thesis §3.5, §3.6; etcd raft 3.7 log.go (behaviour and words of the log lines).
 
 import { assert, fail } from '../base/assert.js';
+import { lastOf } from '../base/last-of.js';
 import type { Entry, Snapshot } from '../wire/gen/raftpb.js';
 import { isConfChange, snapshotIndex, snapshotTerm } from './messages.js';
 import { entriesBytes, fittingEnd } from './sizes.js';
@@ -189,7 +190,7 @@ export class RaftLog {
 
   /** The entries are handed out: their bytes count until `appliedTo`. */
   acceptApplying(entries: readonly Entry[]): void {
-    const last = entries.at(-1);
+    const last = lastOf(entries);
     if (last === undefined) return;
     if (last.index > this.committed) {
       const range = `[prevApplying(${this.applying}), committed(${this.committed})]`;

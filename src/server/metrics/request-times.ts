@@ -6,6 +6,7 @@
 // Source: etcd server/etcdserver/v3_server.go (Range, Txn, processInternalRaftRequestOnce),
 // server/etcdserver/txn/{metrics,util}.go.
 
+import { lastOf } from '../../base/last-of.js';
 import type { LogFields, Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
 import type { Clock, Timers } from '../../host/host.js';
@@ -66,7 +67,7 @@ export class RequestTimes {
 
   /** HOT: bench/load. Whether it was answered, or nobody knows what became of it. */
   ended(kind: number, success: boolean, sinceUs: number, call?: CallOrigin): void {
-    const last = this.groups.at(-1);
+    const last = lastOf(this.groups);
     if (last?.sinceUs === sinceUs && last.kind === kind && last.success === success) {
       last.count++;
       last.largest = largestOf(last);

@@ -4,6 +4,7 @@
 // look once for a group, and each of the group counts as a mean one. What takes long is never in a
 // group: it goes on in later turns, and is timed by itself.
 
+import { lastOf } from '../../base/last-of.js';
 import type { HistogramsByKind } from './request-names.js';
 
 interface Run {
@@ -26,7 +27,7 @@ export class SharedTimes {
   /** HOT: bench/load put. */
   add(kind: number, success: boolean): void {
     this.count++;
-    const last = this.runs.at(-1);
+    const last = lastOf(this.runs);
     if (last?.kind === kind && last.success === success) last.count++;
     else this.runs.push({ kind, success, count: 1 });
   }

@@ -12,6 +12,7 @@
 // A response also confirms all earlier rounds, so only the newest one is ever repeated.
 
 import { type EtcdError, Errors } from '../../base/errors.js';
+import { lastOf } from '../../base/last-of.js';
 import type { Index } from '../../base/units.js';
 import type { Timers } from '../../host/host.js';
 import type { RunningClock } from '../../host/running-clock.js';
@@ -87,7 +88,7 @@ export class LinearizableReads {
   }
 
   private isRoundDue(): boolean {
-    const newest = this.asking.at(-1);
+    const newest = lastOf(this.asking);
     if (newest === undefined) return true;
     if (this.hasTimer || this.asking.length === ROUNDS_MAX) return false;
     const leftUs = newest.askedAtUs + this.spacingUs - this.ports.nowUs();
@@ -136,7 +137,7 @@ export class LinearizableReads {
 
   /** Somebody has become able to answer: a request made before may have been dropped. */
   askAgain(): void {
-    const newest = this.asking.at(-1);
+    const newest = lastOf(this.asking);
     if (newest !== undefined) this.ask(newest, this.ports.nowUs());
   }
 
@@ -152,7 +153,7 @@ export class LinearizableReads {
       finish(round, Errors.timeout);
       if (this.waiting.length > 0) this.ports.scheduleTurn();
     }
-    const newest = this.asking.at(-1);
+    const newest = lastOf(this.asking);
     if (newest !== undefined && nowUs - newest.askedAtUs >= RETRY_US) this.ask(newest, nowUs);
   }
 

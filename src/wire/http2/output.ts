@@ -6,6 +6,7 @@
 // payloads by reference. A slab counts its users: the writer, and each write that has not left yet.
 // When the last one is gone it is filled again from the start.
 
+import { lastOf } from '../../base/last-of.js';
 import { OUTPUT_SLAB_BYTES, OUTPUT_SLABS_KEPT } from '../../base/limits.js';
 
 export interface Slab {
@@ -76,7 +77,7 @@ export class Output {
     if (this.at === this.rangeStart) return;
     this.chunks.push(this.slab.bytes.subarray(this.rangeStart, this.at));
     this.rangeStart = this.at;
-    if (this.slabsUsed.at(-1) !== this.slab) {
+    if (lastOf(this.slabsUsed) !== this.slab) {
       this.slabsUsed.push(this.slab);
       this.slab.users++;
     }
