@@ -1,3 +1,5 @@
+// The names of gRPC status codes.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Code, codeName } from './errors.js';

@@ -1,3 +1,5 @@
+// The last element of an array.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lastOf } from './last-of.js';

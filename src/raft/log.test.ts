@@ -1,3 +1,5 @@
+// How committed entries are handed out to be applied.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RaftLog } from './log.js';

@@ -315,8 +315,8 @@ export const STATE_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/server/state/request-ids.ts',
-        find: 'if (Number(id >> BigInt(COUNTER_BITS)) !== this.origin) return undefined;',
-        replace: '',
+        find: 'if (id < this.lowest || id > this.highest) return undefined;',
+        replace: 'id = this.lowest + BigInt.asUintN(COUNTER_BITS, id);',
       },
     ],
     says: /^(two writes have one revision|an answer is older)/,

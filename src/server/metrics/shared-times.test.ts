@@ -1,3 +1,5 @@
+// How requests that were timed together are observed.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SharedTimes } from './shared-times.js';

@@ -1,3 +1,5 @@
+// How a run of output counts as a user of its slabs.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OUTPUT_SLAB_BYTES } from '../../base/limits.js';
