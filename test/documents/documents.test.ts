@@ -8,12 +8,12 @@ import * as library from '../../src/client/client.js';
 import { SERVICES } from '../../src/wire/gen/services.js';
 import { ROOT } from '../harness/oracles.js';
 import { complaintsAboutText } from './command-words.js';
-import { MANUAL, pagesIn } from './pages.js';
+import { MANUAL, ROOT_PAGES } from './pages.js';
 import { CoreScope } from '../../src/client/core-scope.js';
 import { Scope } from '../../src/client/scope.js';
 
 const read = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
-const PAGES = [...pagesIn('.'), ...MANUAL];
+const PAGES = [...ROOT_PAGES, ...MANUAL];
 
 test('commands between the blocks have flags that there are', () => {
   const complaints = PAGES.flatMap((name) =>

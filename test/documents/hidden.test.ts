@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '../harness/oracles.js';
 import { type Block, blocksOf } from './blocks.js';
-import { MANUAL, pagesIn, prerequisitesOf } from './pages.js';
+import { MANUAL, ROOT_PAGES, prerequisitesOf } from './pages.js';
 
-const PAGES = [...pagesIn('.'), ...MANUAL];
+const PAGES = [...ROOT_PAGES, ...MANUAL];
 /** Every shell has them. */
 const STANDARD = ['$HOME', '$PATH', '$PWD'];
 const ASSIGNMENT = /(?:^|[\s;(])([A-Za-z_]\w*)(?:\[[^\]]*\])?\+?=/g;

@@ -8,11 +8,11 @@ import { MINIO } from '../harness/s3-server.js';
 import { blocksOf } from './blocks.js';
 import { usesHosts } from './hosts.js';
 import { runPages, skip } from './page-tests.js';
-import { MANUAL, pagesIn, SEQUENCES } from './pages.js';
+import { MANUAL, ROOT_PAGES, SEQUENCES } from './pages.js';
 
 /** They mostly wait for servers. */
 const PAGES_AT_ONCE = 4;
-const PAGES = [...pagesIn('.'), ...MANUAL].filter((name) => name !== 'README.md');
+const PAGES = [...ROOT_PAGES, ...MANUAL].filter((name) => name !== 'README.md');
 const read = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
 
 describe('commands of the pages', { concurrency: PAGES_AT_ONCE, skip }, () => {

@@ -2,13 +2,14 @@
 // is new, with etcd's own programs on the path as `etcd`, `etcdctl` and `etcdutl`. Ours are in bin/.
 
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ROOT } from '../harness/oracles.js';
 import { type Block, blocksOf, scriptText } from './blocks.js';
 import { complaintsAbout } from './command-words.js';
+import { ROOT_PAGES } from './pages.js';
 import { isProgram, writeProgram } from './program.js';
 import { MARK, Shell, shows } from './shell.js';
 
@@ -16,6 +17,14 @@ const READY = ['…ready to serve client requests'];
 const BASH = ['bash', '-e', '-o', 'pipefail'];
 /** Whatever was left to go on in the shell itself. */
 const END_JOBS = `{ kill -KILL $(jobs -p); wait; } 2> /dev/null || true; echo '${MARK}'`;
+
+/** Those of a built clone, without what a user has left there, such as `default.etcd`. */
+const CLONE_ENTRIES = [
+  ...ROOT_PAGES,
+  ...['LICENSE', 'package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.package.json'],
+  ...['bench', 'bin', 'docs', 'examples', 'interop', 'packaging', 'proto', 'src', 'test', 'tools'],
+  ...['dist', 'node_modules'],
+];
 
 type PageBlock = Block & { readonly page: string };
 
@@ -35,9 +44,7 @@ export class PageRun {
       blocksOf(readFileSync(join(ROOT, page), 'utf8')).map((block) => ({ ...block, page })),
     );
     mkdirSync(this.folder);
-    for (const entry of readdirSync(ROOT)) {
-      if (!entry.startsWith('.')) symlinkSync(join(ROOT, entry), join(this.folder, entry));
-    }
+    for (const entry of CLONE_ENTRIES) symlinkSync(join(ROOT, entry), join(this.folder, entry));
     // What a reader installs for all users is installed here.
     const prefix = join(this.room, 'prefix');
     const path = [join(prefix, 'bin'), join(ROOT, 'interop', 'bin'), process.env.PATH].join(':');

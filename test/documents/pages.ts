@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { MANIFEST } from '../harness/installed-package.js';
 import { ROOT } from '../harness/oracles.js';
 
 export function pagesIn(folder: string, recursive = false): string[] {
@@ -10,6 +11,10 @@ export function pagesIn(folder: string, recursive = false): string[] {
     .map((name) => join(folder, name));
 }
 
+/** From the manifest, because a user may keep other files in a checkout. */
+export const ROOT_PAGES: readonly string[] = MANIFEST.files.filter((name) =>
+  /^\w+\.md$/.test(name),
+);
 export const MANUAL: readonly string[] = pagesIn('docs', true);
 
 const PRODUCTION = 'docs/deploying/PRODUCTION.md';

@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { temporaryFolder } from '../harness/folders.js';
 import { ROOT } from '../harness/oracles.js';
 import { blocksOf } from './blocks.js';
-import { MANUAL, pagesIn } from './pages.js';
+import { MANUAL, ROOT_PAGES } from './pages.js';
 import { isProgram } from './program.js';
 
 const read = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
@@ -85,7 +85,7 @@ test('the programs of the manual compile as strict TypeScript', (t) => {
   execFileSync(process.execPath, [join(ROOT, 'tools', 'build', 'package-types.mjs')]);
   const folder = temporaryFolder(t, 'types');
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  const programs = [...pagesIn('.'), ...MANUAL]
+  const programs = [...ROOT_PAGES, ...MANUAL]
     .map((name) => [name.replaceAll('/', '-'), programOf(read(name))])
     .filter(([, text]) => text !== '');
   assert.ok(programs.length >= 10);

@@ -57,6 +57,8 @@ const START_TESTS = /\/(programs\/(quiet-start|code-cache)|package\/package)\./;
 
 const startOrder = (file) => REAL_TIME_TESTS.findIndex((pattern) => pattern.test(file));
 const ALL_FILES = testFiles(...SOURCE_FOLDERS).sort((a, b) => startOrder(a) - startOrder(b));
+/** Whether the test only reads the source tree. */
+const isStaticCheck = (file) => /\/(tidy\.quick|generated-pages)\.test\./.test(file);
 const filesOf = (tier) => ALL_FILES.filter((file) => tierOf(file) === tier);
 
 /** @type {Record<string, () => Suite[]>} */
@@ -65,7 +67,8 @@ export const SUITES_OF_TIER = {
     program('lint', BIOME, 'check', '--error-on-warnings'),
     program('types', TSC, '-p', '.'),
     program('types of the console', TSC, '-p', 'src/console'),
-    ...sharingProcesses(filesOf('quick')),
+    ...filesOf('quick').filter(isStaticCheck).map(test),
+    ...sharingProcesses(filesOf('quick').filter((file) => !isStaticCheck(file))),
   ],
   slow: () => [
     goPrograms(),

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { tell } from '../../../test/doubles/told-server.js';
 import { temporaryFolder } from '../../../test/harness/folders.js';
 
+const CHECKOUT = process.cwd();
 const BOTH = /^found data in "R\/default.etcd" and "R\/data"; set --data-dir/;
 const beside = (empty: string, full: string): RegExp =>
   new RegExp(`^data directory "${empty}" has no data, but there is data in "${full}"; set`);
@@ -55,8 +56,7 @@ for (const row of [...ROWS, ...REQUIRED_ROWS]) {
   test(`data in [${data}], flags [${args}], required: ${required}`, async (t) => {
     const root = temporaryFolder(t, 'root');
     for (const folder of data) mkdirSync(join(root, folder, 'member'), { recursive: true });
-    const before = process.cwd();
-    t.after(() => process.chdir(before));
+    t.after(() => process.chdir(CHECKOUT));
     // The working directories of the image and of the unit.
     for (const cwd of [root, '/']) {
       process.chdir(cwd);
@@ -72,11 +72,19 @@ for (const row of [...ROWS, ...REQUIRED_ROWS]) {
   });
 }
 
-test('without a root, the default is that of Go etcd', async () => {
+/** The server also looks for data in its working directory, and a checkout may have some. */
+function enterEmptyFolder(t) {
+  t.after(() => process.chdir(CHECKOUT));
+  process.chdir(temporaryFolder(t, 'cwd'));
+}
+
+test('without a root, the default is that of Go etcd', async (t) => {
+  enterEmptyFolder(t);
   assert.equal((await tell([])).settings?.member.dataDir, 'default.etcd');
 });
 
 test('a refusal names the configuration file, which overrides the variable', async (t) => {
+  enterEmptyFolder(t);
   const root = temporaryFolder(t, 'root');
   const file = join(root, 'etcd.yml');
   mkdirSync(join(root, 'a', 'member'), { recursive: true });
@@ -89,6 +97,7 @@ test('a refusal names the configuration file, which overrides the variable', asy
 });
 
 test('a directory that two defaults name through a symbolic link counts once', async (t) => {
+  enterEmptyFolder(t);
   const root = temporaryFolder(t, 'linked');
   mkdirSync(join(root, 'default.etcd', 'member'), { recursive: true });
   symlinkSync('default.etcd', join(root, 'data'));
