@@ -1,8 +1,8 @@
 // The two compatibility promises, for every recorded release: programs written against it keep
 // working, and the data that it wrote keeps opening. 0.1.0 is commit 50a2b3c, 0.2.0 is b0bc73e,
 // 0.3.0 is f9e6cfb, 0.4.0 is 1e2244e, 0.5.0 is 14088df, 0.6.0 is 11a2d4f, 0.7.0 is 398535d,
-// 0.8.0 is 83392f0, and 1.0.0 is 03cd9d3. The files.json.gz and features.json.gz of 0.4.0 are
-// from dde3e71.
+// 0.8.0 is 83392f0, 1.0.0 is 03cd9d3, and 1.1.0 is 0c4c639. The files.json.gz and features.json.gz
+// of 0.4.0 are from dde3e71.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -7,7 +7,7 @@ import { buildAlone, ROOT } from './oracles.js';
 import { outputOf } from './program-output.js';
 
 /** The release that the drill and the benchmarks compare this build with. */
-export const PREVIOUS_RELEASE = { version: '1.0.0', commit: '03cd9d38' } as const;
+export const PREVIOUS_RELEASE = { version: '1.1.0', commit: '0c4c6393' } as const;
 
 /** The path of the checkout. Undefined if git lacks the commit, as in a shallow clone. */
 export function previousRelease(): string | undefined {

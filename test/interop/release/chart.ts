@@ -24,10 +24,10 @@ const ROLLOUT = 'kubectl rollout status statefulset/db';
 const RECOVER = commandsOf('HELM.md', 'Recover from quorum loss');
 const CHECKS = {
   'the chart runs as a dependency': checkDependency,
-  'a release of 1.0.0 upgrades with no failed write': checkUpgrade,
+  'the previous release upgrades with no failed write': checkUpgrade,
   'a deleted volume heals with no further command': checkAutoReplace,
   'the cluster recovers from one volume, and then from a snapshot file': checkRecovery,
-  'a cluster recovers in the middle of an upgrade from 1.0.0': checkMixedRecovery,
+  'a cluster recovers in the middle of an upgrade from the previous release': checkMixedRecovery,
 };
 
 test('on a kubelet', async (t) => {
