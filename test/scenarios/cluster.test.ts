@@ -103,7 +103,7 @@ test('many writes that find no room raise one alarm, not one each', () => {
   const before = leader.running().committedIndex;
   const puts = Array.from({ length: 100 }, () => begunPut(leader));
   leader.runUntil(() => puts.every((put) => put.outcome !== undefined));
-  for (const put of puts) assert.equal(put.outcome, Errors.noSpace);
+  for (const put of puts) assert.equal(put.outcome.kind, 'put');
   cluster.time.advance(500);
   // One of each member.
   assert.equal(leader.running().committedIndex, before + puts.length + 3);

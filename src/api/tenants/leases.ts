@@ -136,9 +136,7 @@ function grantOwned(scope: Scope, { request, owner, respond }: Grant, settled: (
   call.trace?.begin('lease_grant', { id, ttl });
   writeTraced(server, call, proposal, (granted) => {
     if (isEtcdError(granted)) {
-      // The grant that raises NOSPACE takes effect.
-      const mayExist = UNKNOWN_OUTCOMES.includes(granted.code) || granted === Errors.noSpace;
-      if (!mayExist || isForeign) settled();
+      if (!UNKNOWN_OUTCOMES.includes(granted.code) || isForeign) settled();
       else if (request.id === 0n) revokeLease(scope, id, settled);
       else adoptLease(scope, { owner, unusedId: randomId(server.host) }, settled);
       return respond(granted);

@@ -179,7 +179,7 @@ function mayFitInParts(error: unknown): boolean {
   if (!(error instanceof EtcdError)) return false;
   if (error.code !== Code.resourceExhausted)
     return hasReason(error, 'tooManyOps', 'requestTooLarge');
-  // etcd applies the write that exceeds its quota, and gRPC reports an oversized response only by text.
+  // Go etcd applies the write that exceeds its quota, and gRPC reports an oversized response only by text.
   const mayBeApplied = error.reason === 'noSpace' || /received message/.test(error.message);
   return !mayBeApplied && !isRateLimited(error);
 }

@@ -1,13 +1,12 @@
 // Committed requests that change keys: one function per kind, joining the store, quota and alarms.
 //
 // The order of the checks is etcd's (its appliers, outside in): CORRUPT alarm, NOSPACE alarm, the
-// author's rights, then the store. The quota is judged before the write, the write is done all the
-// same, and only the answer says that there was no room: all members must write alike though their
-// quotas differ.
+// author's rights, then the store. A write over the quota is applied and succeeds, because all members
+// must write alike though their quotas differ. It only raises the alarm.
 // Source: etcd server/etcdserver/apply/{apply,quota}.go.
 
 import type { Identity } from '../../auth/identity.js';
-import { type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
+import { type EtcdError, Errors } from '../../base/errors.js';
 import type { ResponseOptions } from '../../mvcc/answers.js';
 import { isReadOnlyTxn } from '../../mvcc/transaction.js';
 import { AlarmType } from '../../wire/gen/etcdserverpb.js';
@@ -24,7 +23,8 @@ import type { State } from './state.js';
 
 export interface KvApplier {
   readonly state: State;
-  readonly fitsQuota: (costBytes: number) => boolean;
+  /** Checks the quota against the file as it is before the write. */
+  readonly charge: (costBytes: number) => void;
   /** Who has asked for what is applied now; for the checks of access.ts. */
   author: Identity | undefined;
 }
@@ -46,8 +46,8 @@ export function applyPut(applier: KvApplier, request: PutRequest, done: ApplyDon
     done(refusal);
     return;
   }
-  const fits = roomFor(applier, putCostBytes(request));
-  done(judged(fits, state.store.put(request)));
+  applier.charge(putCostBytes(request));
+  done(state.store.put(request));
 }
 
 export function applyDeleteRange(
@@ -81,8 +81,8 @@ export function applyTxn(
     done(refusal);
     return;
   }
-  const fits = roomFor(applier, costBytes);
-  state.store.txn(request, options, (answer) => done(judged(fits, answer)));
+  applier.charge(costBytes);
+  state.store.txn(request, options, done);
 }
 
 export function applyCompaction(
@@ -120,16 +120,6 @@ export function closedBy(
   if (state.alarms.isRaised(AlarmType.corrupt)) return Errors.corrupt;
   if (request.costBytes > 0 && state.alarms.isRaised(AlarmType.nospace)) return Errors.noSpace;
   return undefined;
-}
-
-/** Judged by the file as it is before the write. */
-export function roomFor(applier: KvApplier, costBytes: number): boolean {
-  return applier.fitsQuota(costBytes);
-}
-
-/** A write that had no room was done all the same; only its answer says so. */
-export function judged(fits: boolean, answer: Outcome): Outcome {
-  return fits || isEtcdError(answer) ? answer : Errors.noSpace;
 }
 
 /** Something that happens once, and those who wait for it. */

@@ -13,7 +13,7 @@ import type {
 } from '../../wire/gen/etcdserverpb.js';
 import { leaseRefusal } from './access.js';
 import { DONE, type Outcome } from './applied.js';
-import { type ApplyDone, closedBy, judged, type KvApplier, roomFor } from './apply-kv.js';
+import { type ApplyDone, closedBy, type KvApplier } from './apply-kv.js';
 import { LEASE_COST_BYTES } from './quota.js';
 
 export function applyLeaseGrant(
@@ -24,10 +24,10 @@ export function applyLeaseGrant(
   const { state } = applier;
   const refusal = closedBy(state, { costBytes: LEASE_COST_BYTES });
   if (refusal !== undefined) return refusal;
-  const fits = roomFor(applier, LEASE_COST_BYTES);
+  applier.charge(LEASE_COST_BYTES);
   const lease = state.lessor.grant(request.id, request.ttl, nowUs);
   if (isEtcdError(lease)) return lease;
-  return judged(fits, { kind: 'lease', id: lease.id, ttlSeconds: lease.ttlSeconds });
+  return { kind: 'lease', id: lease.id, ttlSeconds: lease.ttlSeconds };
 }
 
 export function applyLeaseRevoke(

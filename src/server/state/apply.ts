@@ -10,7 +10,7 @@
 // (applyEntries).
 
 import { assert, fail } from '../../base/assert.js';
-import { Errors, isEtcdError } from '../../base/errors.js';
+import { isEtcdError } from '../../base/errors.js';
 import { APPLY_ENTRIES_PER_CLOCK_READ, SLICE_MS } from '../../base/limits.js';
 import type { Logger } from '../../base/log.js';
 import type { Index, LeaseId, Term } from '../../base/units.js';
@@ -19,7 +19,6 @@ import type { Host } from '../../host/host.js';
 import { runningClock } from '../../host/running-clock.js';
 import type { StorageApply } from '../../raft/raft.js';
 import {
-  AlarmType,
   decodeInternalRaftRequest,
   type InternalRaftRequest,
   type LeaseRevokeRequest,
@@ -73,7 +72,7 @@ export interface ApplyLoopPorts {
   /** The state of now: a received snapshot replaces it. */
   readonly state: () => State;
   readonly prefetch?: ApplyPrefetch;
-  readonly fitsQuota: KvApplier['fitsQuota'];
+  readonly fitsQuota: (costBytes: number) => boolean;
   readonly bcryptCost: number;
   /** Called before each request of this member is applied. */
   readonly isWaiting: (counter: number) => boolean;
@@ -81,8 +80,8 @@ export interface ApplyLoopPorts {
   readonly resolve: (counter: number, outcome: Outcome, workUnits?: number) => void;
   /** A change of the membership took effect, or was refused; raft counts it as applied. */
   readonly onReconfigured: (counter: number, outcome: Outcome) => void;
-  /** Raises NOSPACE for this member; `then` runs when it is applied. */
-  readonly raiseNoSpace: (then: () => void) => void;
+  /** Raises NOSPACE for this member. */
+  readonly raiseNoSpace: () => void;
   /** The empty entry that opens a term was applied. */
   readonly onTermOpened: (term: Term) => void;
   readonly onMembersChanged: () => void;
@@ -119,6 +118,8 @@ export class ApplyLoop {
   private running = false;
   /** A member that stops or failed applies nothing more: its answers would be wrong. */
   private stopped = false;
+  /** Of the request that is being applied. */
+  private exceedsQuota = false;
   private lastIndex: Index;
   private lastTerm: Term;
   /** Last entry of an earlier run. */
@@ -135,7 +136,9 @@ export class ApplyLoop {
       get state() {
         return ports.state();
       },
-      fitsQuota: ports.fitsQuota,
+      charge: (costBytes) => {
+        this.exceedsQuota = !ports.fitsQuota(costBytes);
+      },
       author: undefined,
     };
     this.lastIndex = 0;
@@ -336,28 +339,14 @@ export class ApplyLoop {
     const isOurs = counter !== undefined && this.isOfThisRun(entry);
     const waits = isOurs && this.ports.isWaiting(counter);
     this.kv.author = request.header;
+    this.exceedsQuota = false;
     this.kv.state.store.writeAccount.workUnits = 0;
     this.dispatch(request, waits ? counter : undefined, (outcome) => {
       this.times.add(kindOf(request), !isEtcdError(outcome), request);
       finish();
-      if (waits) this.answer(counter, outcome);
-      else if (outcome === Errors.noSpace) this.raiseNoSpace(() => undefined);
+      if (this.exceedsQuota && !isEtcdError(outcome)) this.ports.raiseNoSpace();
+      if (waits) this.ports.resolve(counter, outcome, this.kv.state.store.writeAccount.workUnits);
     });
-  }
-
-  /** The alarm is raised before the writer hears that there was no room. */
-  private answer(counter: number, outcome: Outcome): void {
-    if (outcome === Errors.noSpace) {
-      this.raiseNoSpace(() => this.ports.resolve(counter, outcome));
-    } else {
-      this.ports.resolve(counter, outcome, this.kv.state.store.writeAccount.workUnits);
-    }
-  }
-
-  /** Another member's alarm closes the cluster just as well. */
-  private raiseNoSpace(then: () => void): void {
-    if (this.kv.state.alarms.isRaised(AlarmType.nospace)) then();
-    else this.ports.raiseNoSpace(then);
   }
 
   /** One arm per entry kind that this program applies. `waiter`: the counter of a waiting request. */

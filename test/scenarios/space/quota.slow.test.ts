@@ -154,6 +154,7 @@ for (const [title, valueBytes, isFull] of [
     member.runUntil(() => defragmentations() > before);
     member.compact(stateOf(member).store.currentRevision);
     member.time.advance(500);
+    assert.equal(member.put('new', 'value').kind, 'put');
     assert.equal(member.put('new', 'value') === Errors.noSpace, isFull);
     assert.equal(defragmentations() - before, 2);
     member.time.advance(60_000);
@@ -178,6 +179,7 @@ test('a quota below the live data discards no history', () => {
   const first = startedMember(ON);
   rewrite(first, 30, 10);
   const member = restarted(first, { ...ON, quotaBackendBytes: 1e5 });
+  assert.equal(member.put('k', 'v').kind, 'put');
   assert.equal(member.put('k', 'v'), Errors.noSpace);
   member.time.advance(20_000);
   assert.equal(compactedOf(member), -1);
