@@ -18,6 +18,7 @@ import type { V2Call, V2Event } from './v2-call.js';
 import { V2Error } from './v2-errors.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { firstExpirationMs, isUnchanged, putOp, V2Leases } from './v2-leases.js';
+import { type Directory, type Moves, V2Moves } from './v2-moves.js';
 import type { Stored } from '../../wire/v2-node.js';
 import { deletedJson, NO_ACTION, nodeJson, pathsTo, subtreeOf, V2_PREFIX } from './v2-nodes.js';
 import { chainOf, chainReads, rangeOp } from './v2-read.js';
@@ -31,6 +32,7 @@ const PARENT: Stored = {
   createdIndex: 0,
   value: '',
 };
+const NO_MOVES: Moves = { compare: [], success: [] };
 /** In-order keys have 20 digits, and an index has at most 16. */
 const IN_ORDER = { digits: 20, end: '00001' };
 /** How long the response to a recursive delete waits for the revocation of its leases. */
@@ -52,12 +54,12 @@ export class V2Write {
   /** Granted for this request. */
   private lease = 0n;
   private readonly leases: V2Leases;
-  /** The directory's lease that this request has renewed, and its TTL. */
-  private renewed: { id: bigint; ttl: number } | undefined;
+  private readonly moves: V2Moves;
 
   constructor(call: V2Call, request: V2Request) {
     this.call = call;
     this.leases = new V2Leases(call);
+    this.moves = new V2Moves(call, this.leases);
     this.request = request;
     this.expirationMs = request.ttl === undefined ? 0 : call.nowMs + 1000 * request.ttl;
   }
@@ -119,33 +121,45 @@ export class V2Write {
       this.expirationMs !== 0 && this.expirationMs < firstExpirationMs(chain.slice(0, -1));
     const inherited = parent?.lease ?? 0n;
     const { previous, next } = plan;
-    // Renewing a directory's lease gives its nodes time to move, or spares them the move.
-    const own = next && previous?.isDirectory && previous.lease !== inherited ? previous.lease : 0n;
-    if (own !== 0n && this.renewed?.id !== own) {
-      call.caller.unary(leaseMethods.leaseKeepAlive, { id: own }, (status, response) => {
-        if (response === undefined) return this.fail(status);
-        this.renewed = { id: own, ttl: response.ttl };
+    const stays = next !== undefined && previous?.isDirectory === true;
+    // Renewing a directory's lease spares its nodes the move.
+    const isRenewed =
+      stays &&
+      needsLease &&
+      previous.lease !== inherited &&
+      this.leases.ttlOf(previous.lease) === request.ttl;
+    const lease = needsLease ? (isRenewed ? previous.lease : this.lease) : inherited;
+    if (next !== undefined && needsLease && lease === 0n) {
+      this.leases.grant(request.ttl ?? 0, this.fail, (id) => {
+        this.lease = id;
         this.decide(found);
       });
       return;
     }
-    const isKept = own !== 0n && this.renewed?.ttl === request.ttl;
-    const lease = needsLease ? (isKept ? own : this.lease) : inherited;
-    if (next === undefined || !needsLease || lease !== 0n) {
-      this.commit({ path: request.path, chain, guards, plan, inherited, lease });
+    const { path } = request;
+    const write = { path, chain, guards, plan, inherited, lease };
+    if (!stays) {
+      this.commit(write, NO_MOVES);
       return;
     }
-    this.leases.grant(request.ttl ?? 0, this.fail, (id) => {
-      this.lease = id;
-      this.decide(found);
+    const endMs = needsLease ? this.expirationMs : firstExpirationMs(chain.slice(0, -1));
+    const directory = { path, revision: call.index, formerLease: previous.lease, lease, endMs };
+    this.moves.prepare(directory, this.fail, (moves) => {
+      if (!isRenewed) return this.commit(write, moves);
+      call.caller.unary(leaseMethods.leaseKeepAlive, { id: lease }, (status, response) => {
+        if (response === undefined) this.fail(status);
+        else this.commit({ ...write, renewed: directory }, moves);
+      });
     });
   }
 
-  private readonly fail = (status: GrpcStatus): void => {
-    this.leases.release(() => this.call.refuse(status));
+  private readonly fail = (failure: GrpcStatus | V2Error): void => {
+    this.leases.release(() =>
+      failure instanceof V2Error ? this.call.fail(failure) : this.call.refuse(failure),
+    );
   };
 
-  private commit(write: Commit): void {
+  private commit(write: Commit, moves: Moves): void {
     const { path, chain, guards, plan, inherited, lease } = write;
     const { previous, next } = plan;
     const steps = pathsTo(path);
@@ -167,7 +181,11 @@ export class V2Write {
       if (this.request.flags.has('recursive')) success.push(del(subtreeOf(path)));
       else guards.push(isAbsent(subtreeOf(path)));
     }
-    const txn = { compare: [...compare, ...guards], success, failure: this.reads() };
+    const txn = {
+      compare: [...compare, ...guards, ...moves.compare],
+      success: [...success, ...moves.success],
+      failure: this.reads(),
+    };
     this.leases.commit(txn, this.fail, (response) => {
       if (!response.succeeded) return this.decide(response);
       const index = response.header?.revision ?? 0;
@@ -193,7 +211,9 @@ export class V2Write {
   }
 
   /** The write is committed. What remains are the leases. */
-  private conclude({ path, plan: { previous, next } }: Commit, event: V2Event): void {
+  private conclude(write: Commit, event: V2Event): void {
+    const { path, renewed } = write;
+    const { previous, next } = write.plan;
     const { call, leases } = this;
     const respond = (): void => call.respond(previous ? 200 : 201, event);
     if (!previous?.isDirectory) {
@@ -207,13 +227,21 @@ export class V2Write {
           respond();
         }),
       );
-    } else {
-      leases.realign(path, (failure) => {
-        if (failure === undefined) return leases.release(respond);
-        const message = `the directory has its new TTL, but some keys below it keep the old one (${failure.message}); repeat the request`;
-        this.fail({ code: failure.code, message });
-      });
-    }
+    } else if (renewed !== undefined && call.index > renewed.revision + 1) {
+      this.moveLateNodes({ ...renewed, revision: call.index }, () => leases.release(respond));
+    } else leases.release(respond);
+  }
+
+  /**
+   * A renewal without moves does not conflict with the writes below it. One of those may have joined
+   * the lease, and now expire before it. If this fails, the next renewal moves that node.
+   */
+  private moveLateNodes(directory: Directory, done: () => void): void {
+    this.moves.prepare(directory, done, ({ compare, success }) => {
+      if (success.length === 0) return done();
+      const unchanged = isUnchanged({ path: directory.path, modifiedIndex: directory.revision });
+      this.leases.commit({ compare: [unchanged, ...compare], success }, done, done);
+    });
   }
 }
 
@@ -225,4 +253,6 @@ interface Commit {
   /** The lease of the nearest directory above that has one. */
   readonly inherited: bigint;
   readonly lease: bigint;
+  /** The directory, if it keeps its lease. */
+  readonly renewed?: Directory;
 }

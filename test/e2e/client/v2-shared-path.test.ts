@@ -7,14 +7,13 @@ import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { BodyBudget } from '../../../src/api/gateway/body-budget.js';
 import { V2Call } from '../../../src/api/v2/v2-call.js';
-import { V2Leases } from '../../../src/api/v2/v2-leases.js';
 import { V2Write } from '../../../src/api/v2/v2-write.js';
 import { PasswordQueue } from '../../../src/auth/password-queue.js';
-import { Errors } from '../../../src/base/errors.js';
 import { startEtcd } from '../../../src/embed/etcd.js';
 import { GrpcServer } from '../../../src/rpc/grpc/grpc-server.js';
 import { startServer } from '../../harness/built-server.js';
@@ -129,18 +128,47 @@ test("a directory's TTL can be extended, renewed, removed and shortened", async 
   await until(async () => (await leases()) === 2);
 });
 
-test("repeating an interrupted change of a directory's TTL completes it", async (t) => {
+test('a key that is written during the renewal of its directory keeps its own TTL', async (t) => {
+  const { ask, root } = await startWithTenant(t);
+  await ask('PUT', '/keys/d?dir=true&ttl=1000');
+  await setTimeout(1100);
+  const { commit } = V2Write.prototype;
+  const delayed = async function (...args) {
+    mock.restore();
+    // It expires after the directory's former end, and before the new one.
+    await ask('PUT', '/keys/d/late?ttl=999');
+    commit.apply(this, args);
+  };
+  const { mock } = t.mock.method(V2Write.prototype, 'commit', delayed);
+  assert.equal((await ask('PUT', '/keys/d?dir=true&prevExist=true&ttl=1000')).status, 200);
+  const { kvs } = await root.rpc.kv.range({ key: '\0', rangeEnd: '\0' });
+  const [directory, late] = kvs.filter(({ key }) => /v2\/d(\/late)?$/.test(Buffer.from(key)));
+  assert.notEqual(late.lease, directory.lease);
+});
+
+test('a change of TTL follows a concurrent write, and does not undo a delete', async (t) => {
   const { ask, root, leases } = await startWithTenant(t);
   await ask('PUT', '/keys/d?dir=true&ttl=1000');
-  await ask('PUT', '/keys/d/long?ttl=5000');
-  const extend = () => ask('PUT', '/keys/d?dir=true&prevExist=true&ttl=9000');
-  t.mock.method(V2Leases.prototype, 'realign', (_path, done) => done(Errors.timeout), { times: 1 });
-  assert.match((await extend()).cause, /repeat the request/);
-  assert.equal((await extend()).status, 200);
-  const { kvs } = await root.rpc.kv.range({ key: '\0', rangeEnd: '\0' });
-  const { lease: id } = kvs.find(({ key }) => /\/d\/long$/.test(Buffer.from(key)));
-  const { grantedTtl } = await root.rpc.lease.leaseTimeToLive({ id });
-  assert.deepEqual([Math.round(grantedTtl / 1000), await leases()], [5, 2]);
+  for (const name of ['gone', 'changed']) await ask('PUT', `/keys/d/${name}?value=old`);
+  const interruptions = ['PUT changed?value=new', 'PUT added?value=new', 'DELETE gone'];
+  const { commit } = V2Write.prototype;
+  t.mock.method(V2Write.prototype, 'commit', async function (write, moves) {
+    const [method, name] = (write.path === '/d' && interruptions.shift()?.split(' ')) || [];
+    if (method) await ask(method, `/keys/d/${name}`);
+    commit.call(this, write, moves);
+  });
+  assert.equal((await ask('PUT', '/keys/d?dir=true&prevExist=true&ttl=')).status, 200);
+  const { nodes } = (await ask('GET', '/keys/d')).node;
+  assert.deepEqual(
+    nodes.map(({ key, value }) => `${key}=${value}`),
+    ['/d/added=new', '/d/changed=new'],
+  );
+  assert.deepEqual([interruptions, await leases()], [[], 0]);
+  assert.equal(
+    (await root.rpc.kv.range({ key: '\0', rangeEnd: '\0' })).kvs.filter(({ lease }) => lease !== 0n)
+      .length,
+    0,
+  );
 });
 
 test('the member routes need a login, and stats/self names the leader', async (t) => {
