@@ -8,12 +8,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT } from './build/install.mjs';
 import { makeReady } from './build/ready.mjs';
-import { withLocalOrigins } from './local-origins.mjs';
 
 makeReady();
 const isPorts = (argument) => argument.startsWith('--ports=');
 const ports = (process.argv.find(isPorts)?.slice(8) ?? '2379,22379,32379').split(',').map(Number);
-const flags = withLocalOrigins(process.argv.slice(2).filter((argument) => !isPorts(argument)));
+const flags = process.argv.slice(2).filter((argument) => !isPorts(argument));
 const cwd = process.env.INIT_CWD ?? process.cwd();
 const members = ports.map((port, at) => ({ name: `m${at + 1}`, port, peerPort: port + 1 }));
 const initialCluster = members

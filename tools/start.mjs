@@ -4,7 +4,6 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from './build/install.mjs';
 import { makeReady } from './build/ready.mjs';
-import { withLocalOrigins } from './local-origins.mjs';
 import { printSummary, wantsSummary } from './start-summary.mjs';
 
 makeReady();
@@ -12,7 +11,7 @@ const args = process.argv.slice(2);
 const cwd = process.env.INIT_CWD ?? process.cwd();
 const server = spawn(
   process.execPath,
-  ['--max-semi-space-size=16', join(ROOT, 'bin', 'etcd'), ...withLocalOrigins(args)],
+  ['--max-semi-space-size=16', join(ROOT, 'bin', 'etcd'), ...args],
   { cwd, stdio: ['inherit', 'inherit', wantsSummary(args) ? 'pipe' : 'inherit'] },
 );
 if (server.stderr !== null) printSummary(server.stderr, { args, cwd });

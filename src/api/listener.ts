@@ -23,6 +23,7 @@ import { CallMetrics } from '../rpc/grpc/call-metrics.js';
 import type { StartSpan } from '../rpc/call-trace.js';
 import { disconnectLog } from '../rpc/disconnect-log.js';
 import { GrpcServer } from '../rpc/grpc/grpc-server.js';
+import { isBrowser } from '../rpc/http/browser-request.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../rpc/http/http-routes.js';
 import { HttpServer } from '../rpc/http/http-server.js';
@@ -45,7 +46,8 @@ import type { ApiServer } from './server-views.js';
 import { observeCalls, registerMethods, type Services } from './services.js';
 import { descriptorBudget, type ListenerKind } from '../rpc/descriptor-budget.js';
 import type { AuditSink } from './grpc/audit/audit-buffer.js';
-import { AuditLog } from './grpc/audit/audit-log.js';
+import { AuditLog, sampleAuditLog } from './grpc/audit/audit-log.js';
+import { auditRefusal } from './grpc/audit/audited-changes.js';
 import { userOf } from './grpc/callers.js';
 import { TrafficMeter } from './traffic/meter.js';
 
@@ -93,6 +95,7 @@ interface Place {
 }
 
 const STARTING = 'the member is starting\n';
+const NO_BROWSERS = 'this is the peer port, which serves no browser; use a client URL\n';
 const NO_CERTIFICATE = 'cannot listen on TLS: KeyFile and CertFile are not presented';
 /** As ALPN calls it. */
 const HTTP1 = 'http/1.1';
@@ -139,6 +142,7 @@ export class Listener {
     });
     this.clientTls = options.clientTls && new TlsCredentials(options, options.clientTls);
     this.audit = options.audit && new AuditLog(host, options.audit);
+    if (options.audit) sampleAuditLog(options.metrics, options.audit);
     const { methods } = this;
     this.calls = new CallMetrics(options.metrics, {
       clock,
@@ -172,7 +176,9 @@ export class Listener {
       intercept: (call, kind, request) =>
         this.interceptor === undefined
           ? Errors.stopped
-          : this.interceptor.check(call, kind, request),
+          : (this.interceptor.check(call, kind, request) ??
+            auditRefusal(options.audit, call.path, request)),
+      beforeResponse: options.audit?.beforeResponse.bind(options.audit),
     });
     this.clientHttp = new HttpServer({
       clock,
@@ -369,12 +375,13 @@ export class Listener {
   private answerClient(exchange: HttpExchange): void {
     if (this.routes === undefined || !this.isServing()) exchange.abort();
     else if (hangsUp(exchange.path, this.server?.availability.error)) exchange.abort();
-    else if (this.frontDoor.letsIn(exchange)) this.routes.client.answer(exchange);
+    else if (this.frontDoor.letsIn(exchange, this.server?.state.auth.isEnabled === true))
+      this.routes.client.answer(exchange);
   }
 
   /** At any time: also that a member starts or stops is an answer. */
   private answerWatcher(exchange: HttpExchange): void {
-    if (this.answerDuringRepair(exchange)) return;
+    if (this.answerDuringRepair(exchange) || this.frontDoor.rejectsRebinding(exchange)) return;
     if (this.routes === undefined) plainError(exchange, 503, STARTING);
     else if (this.isServing()) this.routes.metrics.answer(exchange);
     else plainError(exchange, 503, `${Errors.stopped.message}\n`);
@@ -390,6 +397,10 @@ export class Listener {
   private answerPeer(exchange: HttpExchange): void {
     if (this.lacksTls(exchange)) {
       exchange.abort();
+      return;
+    }
+    if (isBrowser(exchange)) {
+      plainError(exchange, 403, NO_BROWSERS);
       return;
     }
     this.options.onPeerRequest?.(exchange);

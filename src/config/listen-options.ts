@@ -24,10 +24,12 @@ export interface ListenOptions {
 }
 
 export interface HttpSettings {
-  /** Origins that may read responses. An empty list or `*` allows all. */
+  /** Origins that may read responses. `*` allows all, and an empty list the loopback ones. */
   readonly corsOrigins?: readonly string[];
-  /** Accepted Host headers, without port. An empty list or `*` allows all. */
+  /** Accepted Host headers, without port. `*` allows all, and an empty list restricts only browsers. */
   readonly hostWhitelist?: readonly string[];
+  /** The hosts of --advertise-client-urls, in lower case. */
+  readonly advertisedHosts?: readonly string[];
   /** Whether to serve the JSON gateway under /v3/. Defaults to true. */
   readonly hasGateway?: boolean;
   readonly hasV2?: boolean;

@@ -33,6 +33,9 @@ export function listenSettings(read: OptionReader, dataDir: string): ListenSetti
     http: {
       corsOrigins: read.urls('cors'),
       hostWhitelist: read.set('host-whitelist').filter((name) => name !== ''),
+      advertisedHosts: listenAddresses(read.urls('advertise-client-urls')).flatMap((address) =>
+        address.kind === 'unix' ? [] : address.host.toLowerCase(),
+      ),
       hasGateway: read.boolean('enable-grpc-gateway'),
       hasV2: read.boolean('enable-v2'),
     },

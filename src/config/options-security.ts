@@ -175,14 +175,14 @@ export const SECURITY_OPTIONS = optionRows([
   {
     name: 'cors',
     type: 'origins',
-    standard: '*',
-    help: 'Comma-separated whitelist of origins for CORS.',
+    standard: '',
+    help: 'Comma-separated whitelist of origins for CORS (empty: localhost and the loopback addresses).',
   },
   {
     name: 'host-whitelist',
     type: 'set',
-    standard: '*',
-    help: 'Acceptable hostnames from HTTP client requests.',
+    standard: '',
+    help: 'Acceptable hostnames from HTTP client requests (empty: any, but a browser without TLS or a login needs localhost, an address or an advertised name).',
   },
 ]);
 

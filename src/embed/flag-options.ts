@@ -266,9 +266,14 @@ export interface FlagOptions {
   readonly tlsMinVersion?: string | undefined;
   /** Maximum TLS version supported by etcd. */
   readonly tlsMaxVersion?: string | undefined;
-  /** Comma-separated whitelist of origins for CORS. Default: `*`. */
+  /**
+   * Comma-separated whitelist of origins for CORS (empty: localhost and the loopback addresses).
+   */
   readonly cors?: string | readonly string[] | undefined;
-  /** Acceptable hostnames from HTTP client requests. Default: `*`. */
+  /**
+   * Acceptable hostnames from HTTP client requests (empty: any, but a browser without TLS or a
+   * login needs localhost, an address or an advertised name).
+   */
   readonly hostWhitelist?: string | readonly string[] | undefined;
   /** Specify a v3 authentication token type and its options. Default: `simple`. */
   readonly authToken?: string | undefined;

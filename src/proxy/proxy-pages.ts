@@ -5,6 +5,7 @@
 // may not read the key has had an answer all the same.
 // Source: etcd server/proxy/grpcproxy/{health,metrics}.go, server/etcdserver/api/etcdhttp.
 
+import { metadataOf } from '../api/grpc/user-request.js';
 import { MetricsPage } from '../api/http/metrics-page.js';
 import { EMPTY_BYTES, utf8 } from '../base/bytes.js';
 import { Code, Errors } from '../base/errors.js';
@@ -127,7 +128,8 @@ function answerMetrics(exchange: HttpExchange, ports: PagePorts, http: HttpClien
     {
       ...{ address, method: 'GET', target: '/metrics', body: EMPTY_BYTES },
       ...(tls === undefined ? {} : { tls: { ...tls, alpn: [] } }),
-      headers: [['Host', authority]],
+      // The caller's token counts, and the proxy's certificate does not.
+      headers: [['Host', authority], ...metadataOf(exchange)],
     },
     { timeoutMs: METRICS_MS, bodyBytesMax: METRICS_BYTES_MAX },
     (_error, response) => {

@@ -11,7 +11,7 @@ import { temporaryFolder } from '../harness/folders.js';
 import { openClient } from '../harness/open-client.js';
 import { outputOf } from '../harness/program-output.js';
 
-test('a stalled reader loses counted lines, and blocks neither requests nor SIGTERM', async (t) => {
+test('a stalled reader loses no line of a change, and blocks neither reads nor SIGTERM', async (t) => {
   const path = join(temporaryFolder(t, 'audit'), 'pipe');
   outputOf('mkfifo', [path]);
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -19,7 +19,11 @@ test('a stalled reader loses counted lines, and blocks neither requests nor SIGT
   const member = await startServer(t, { flags: [`--audit-log=${path}`] });
   const { kv } = openClient(t, { endpoints: member.clientUrl, timeoutMs: 20_000 });
   const then = Array.from({ length: 100 }, (_, i) => put(`${i}`.padEnd(1000, '"'), ''));
-  for (let i = 0; i < 100; i++) await kv.txn({ then });
+  let count = 0;
+  await assert.rejects(async () => {
+    for (; count < 200; count++) await kv.txn({ then });
+  }, /refuses changes until it can write its audit log/);
+  assert.equal(await kv.get('absent'), undefined);
 
   const pieces = [];
   const buffer = Buffer.alloc(65_536);
@@ -38,7 +42,8 @@ test('a stalled reader loses counted lines, and blocks neither requests nor SIGT
     .map((line) => JSON.parse(line));
   const written = lines.filter(({ method }) => method?.endsWith('/Txn'));
   const linesPerTxn = written.filter(({ revision }) => revision === 2).length;
-  assert.equal(written.length + lines.at(-1).lost, 100 * linesPerTxn);
+  assert.equal(written.length, count * linesPerTxn);
+  assert.equal(lines.at(-1).lost, 2);
 
   await kv.txn({ then });
   assert.equal((await member.stop()).signal, 'SIGTERM');

@@ -2,6 +2,7 @@
 // The pages about them are made from it, so that nobody writes down twice what there is.
 
 import { RaftHandler } from '../../src/peer/raft-handler.js';
+import { sampleAuditLog } from '../../src/api/grpc/audit/audit-log.js';
 import { memberRoutes } from '../../src/api/http/http.js';
 import { registerMethods } from '../../src/api/services.js';
 import { sampleState } from '../../src/api/http/state-metrics.js';
@@ -57,6 +58,7 @@ export function declaredMember(): DeclaredMember {
   sampleServerProcess(registry);
   backupMetrics(registry);
   scrubMetrics(registry);
+  sampleAuditLog(registry, { waitingBytes: 0 });
   new ExpiryMonitor(host.timers, []).exportTo(registry);
   host.close();
   return {

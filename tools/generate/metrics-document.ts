@@ -23,6 +23,7 @@ const NOTES: Readonly<Record<string, string>> = {
   etcd_disk_scrub_bytes_total: 'Not in Go etcd.',
   etcd_disk_scrub_interval_seconds: 'Not in Go etcd.',
   etcd_disk_scrub_last_success_timestamp_seconds: 'Not in Go etcd.',
+  etcd_server_audit_log_waiting_bytes: 'Only with `--audit-log`; not in Go etcd.',
   etcd_server_avoids_leadership: 'Not in Go etcd.',
   etcd_server_failover_actions_total: 'Not in Go etcd.',
   etcd_server_failover_last_action_timestamp_seconds: 'Not in Go etcd.',

@@ -34,6 +34,7 @@ import {
   PeerReport,
   recipientHeader,
 } from './peer-report.js';
+import { reportWithoutTenants } from './tenant-redaction.js';
 import { PEER_TICKET_PATH, PEER_TRAFFIC_PATH, type TrafficRoute } from './traffic-route.js';
 
 /** How long a member waits for a defragmentation that it has relayed. */
@@ -81,7 +82,10 @@ export function addConsoleRoutes(
       ...(ports.isStarting?.() && { isStarting: true }),
     }),
   );
-  add('GET', 'cluster', 'user', (request) => report.get((message) => sendJson(request, message)));
+  add('GET', 'cluster', 'user', (request, identity) => {
+    const isRoot = !ports.isStarting?.() && server.state.auth.rootRefusal(identity) === undefined;
+    report.get((message) => sendJson(request, isRoot ? message : reportWithoutTenants(message)));
+  });
   add('GET', 'history', 'user', (request) => sendHistory(server, history, request));
   add('POST', 'changes', 'user', (request) => sendChanges(ports, request));
   add('GET', 'traffic', 'root', (request) => traffic.send(request));

@@ -96,7 +96,7 @@ class AuditedCall implements CallObserver, AuditEntry {
   private readonly ports: AuditPorts;
   private readonly observer: CallObserver;
   private readonly call: ServerCall;
-  private readonly method: MethodRecord;
+  readonly method: MethodRecord;
   user: string;
   tenant: string | undefined;
   isAnonymous: boolean;

@@ -13,11 +13,11 @@ const OPTIONS = {
 };
 
 /** The status, and the page that may read the answer. */
-function answerTo(options: HttpOptions, request: string): string {
+function answerTo(options: HttpOptions, request: string, needsLogin = false): string {
   const door = new FrontDoor(options, silentLogger);
   const world = new RpcWorld({
     handle: (exchange) => {
-      if (door.letsIn(exchange)) exchange.respond(204, [], new Uint8Array(0));
+      if (door.letsIn(exchange, needsLogin)) exchange.respond(204, [], new Uint8Array(0));
     },
   });
   let received = '';
@@ -59,11 +59,73 @@ test('names of this member and origins of pages', () => {
   }
 });
 
-test('without lists everybody is let in, and may read', () => {
+test('wildcards admit every name and origin', () => {
   const request = 'GET / HTTP/1.1\r\nHost: x\r\nOrigin: http://y';
-  assert.equal(answerTo({}, request), '204 *');
   const all = { corsOrigins: ['http://a.example:80', '*'], hostWhitelist: ['*'] };
   assert.equal(answerTo(all, request), '204 *');
+});
+
+test('by default, only loopback origins are admitted', () => {
+  const answer = (origin) =>
+    answerTo({}, `POST /v3/kv/put HTTP/1.1\r\nHost: 10.0.0.1:2379\r\nOrigin: ${origin}`);
+  for (const host of ['localhost', 'app.localhost:5173', '127.0.0.2:3000', '[::1]:80'])
+    for (const origin of [`http://${host}`, `https://${host}`])
+      assert.equal(answer(origin), `204 ${origin}`);
+  for (const host of [
+    'localhost.example',
+    'xlocalhost',
+    '127.0.0.1.example',
+    '10.0.0.1',
+    '0.0.0.0',
+  ])
+    assert.equal(answer(`http://${host}`), '403 no page', host);
+  assert.equal(answer('null'), '403 no page');
+  assert.equal(answer('http://10.0.0.1:2379'), '204 no page');
+});
+
+test('without TLS and a login, a browser needs a name that no other site can have', () => {
+  const options = { advertisedHosts: ['member.example'], corsOrigins: ['http://app.example'] };
+  const status = (host, headers, needsLogin = false) =>
+    answerTo(options, `GET /v2/keys HTTP/1.1\r\nHost: ${host}\r\n${headers}`, needsLogin).slice(
+      0,
+      3,
+    );
+  const upgrade = 'Connection: Upgrade\r\nUpgrade: websocket\r\nOrigin: http://other.example';
+  const chrome = 'User-Agent: Mozilla/5.0 (X11; Linux x86_64) Chrome/156';
+  const disguised = 'Accept-Language: *\r\nConnection: keep-alive\r\nUser-Agent: node';
+  for (const headers of [
+    chrome,
+    disguised,
+    'Origin: http://other.example',
+    `${upgrade}\r\n${chrome}`,
+  ]) {
+    assert.equal(status('other.example', headers), '421', headers);
+    assert.equal(status('other.example', headers, true), '204', headers);
+  }
+  for (const host of [
+    'localhost:1',
+    'a.localhost',
+    '10.0.0.1:1',
+    '[::1]',
+    '[::1]:1',
+    'Member.example:1',
+  ])
+    assert.equal(status(host, chrome), '204', host);
+  for (const host of ['localhost.example', 'xlocalhost', '10.0.0.1.example', 'app.example'])
+    assert.equal(status(host, chrome), '421', host);
+  for (const headers of [
+    'User-Agent: curl/8\r\nConnection: keep-alive',
+    'User-Agent: Mozilla/5.0 (Windows NT 10.0; en-US) PowerShell/7.4.1',
+    'User-Agent: Mozilla/4.0 (compatible; Win32; WinHttp.WinHttpRequest.5)',
+    'User-Agent: Deno/2\r\nAccept-Language: *',
+    `${disguised}\r\nSec-Fetch-Mode: cors`,
+    upgrade,
+    // Through a proxy that ends TLS, and from a listed origin.
+    `${chrome}\r\nSec-Fetch-Site: same-origin`,
+    `${chrome}\r\nOrigin: https://other.example`,
+    `${chrome}\r\nOrigin: http://app.example`,
+  ])
+    assert.equal(status('other.example', headers), '204', headers);
 });
 
 test('a browser that asks whether it may ask', () => {
@@ -100,8 +162,8 @@ test('a request of an unlisted origin is refused before it runs', () => {
   ]) {
     for (const start of requests) {
       const request = `${start}\r\nHost: member:2379\r\n${headers}`;
-      assert.equal(answerTo({ corsOrigins }, request), answer, request);
-      assert.equal(answerTo({}, request), '204 *', request);
+      assert.equal(answerTo({ corsOrigins }, request, true), answer, request);
+      assert.equal(answerTo({ corsOrigins: ['*'] }, request, true), '204 *', request);
     }
   }
 });

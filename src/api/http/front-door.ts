@@ -2,7 +2,8 @@
 // name that it knows, and may the page that asks read the answer?
 //
 // The first keeps foreign web pages out whose own name was made to lead here (DNS rebinding); with
-// TLS a certificate does that. The second is CORS. A browser sends WebSockets and simple POSTs
+// TLS a certificate does that. Without --host-whitelist it applies only to browsers.
+// The second is CORS. A browser sends WebSockets and simple POSTs
 // without a preflight, so the member itself refuses those of an unlisted origin, unlike Go etcd.
 // Source: etcd server/embed/serve.go (accessController), as seen on the wire of 3.7.
 
@@ -10,6 +11,7 @@ import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
 import type { ProcessView } from './debug-pages.js';
+import { isBrowser, isFromSecureContext } from '../../rpc/http/browser-request.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { isSameOrigin } from '../../rpc/http/same-origin.js';
@@ -22,6 +24,9 @@ export interface HttpOptions extends HttpSettings {
 }
 
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { http: '80', https: '443' };
+const LOOPBACK_ORIGIN = /^https?:\/\/(([\w-]+\.)*localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/;
+/** No DNS server decides where these lead: localhost, and IPv4 and IPv6 addresses. */
+const FIXED_HOST = /(^|\.)localhost$|^[\d.]+$|:/;
 const UNLISTED_HOST = {
   code: Code.permissionDenied,
   message: 'the Host header is not in --host-whitelist',
@@ -37,30 +42,31 @@ type OnRejected = (exchange: HttpExchange, status: GrpcStatus) => void;
 export class FrontDoor {
   private readonly log: Logger;
   private readonly onRejected: OnRejected | undefined;
-  /** undefined: all. */
-  private readonly origins: ReadonlySet<string> | undefined;
-  private readonly hosts: ReadonlySet<string> | undefined;
+  /** Empty: the loopback origins. */
+  private readonly origins: ReadonlySet<string>;
+  private readonly hosts: ReadonlySet<string>;
+  private readonly advertisedHosts: readonly string[];
 
   constructor(
-    { corsOrigins = [], hostWhitelist = [] }: HttpOptions,
+    { corsOrigins = [], hostWhitelist = [], advertisedHosts = [] }: HttpOptions,
     log: Logger,
     onRejected?: OnRejected,
   ) {
     this.onRejected = onRejected;
     this.log = log;
-    this.origins = setOrAll(corsOrigins.map(withPort));
-    this.hosts = setOrAll(hostWhitelist);
+    this.origins = new Set(corsOrigins.map(withPort));
+    this.hosts = new Set(hostWhitelist);
+    this.advertisedHosts = advertisedHosts;
   }
 
-  /** False: it was answered here. */
-  letsIn(exchange: HttpExchange): boolean {
+  /** False: it was answered here. `needsLogin`: authentication is enabled. */
+  letsIn(exchange: HttpExchange, needsLogin: boolean): boolean {
     const host = withoutPort(exchange.host);
-    if (!exchange.peer.secure && this.hosts?.has(host) === false) {
-      this.log.warn('rejecting HTTP request to prevent DNS rebinding attacks', { host });
-      this.onRejected?.(exchange, UNLISTED_HOST);
-      plainError(exchange, 421, `${unknownHost(host)}\n`);
+    if (!exchange.peer.secure && this.hosts.size > 0 && !this.isListedHost(host)) {
+      this.rejectHost(exchange, host, unknownHost(host));
       return false;
     }
+    if (!needsLogin && this.rejectsRebinding(exchange)) return false;
     const origin = this.allowedOrigin(exchange.header('origin') ?? '');
     if (origin !== undefined) {
       exchange.addHeaders([
@@ -79,11 +85,37 @@ export class FrontDoor {
     return false;
   }
 
+  /** Responds to a browser that uses a name which anyone could have pointed at this member. */
+  rejectsRebinding(exchange: HttpExchange): boolean {
+    if (exchange.peer.secure || !isBrowser(exchange) || isFromSecureContext(exchange)) return false;
+    const host = withoutPort(exchange.host).toLowerCase();
+    const isKnown =
+      FIXED_HOST.test(host) || this.advertisedHosts.includes(host) || this.isListedHost(host);
+    if (isKnown || this.isTrustedOrigin(exchange.header('origin') ?? '')) return false;
+    const names = [host, ...this.hosts, ...this.advertisedHosts, 'localhost', '127.0.0.1'];
+    this.rejectHost(exchange, host, unknownBrowserHost(host, new Set(names)));
+    return true;
+  }
+
+  private rejectHost(exchange: HttpExchange, host: string, message: string): void {
+    this.log.warn('rejecting HTTP request to prevent DNS rebinding attacks', { host });
+    this.onRejected?.(exchange, UNLISTED_HOST);
+    plainError(exchange, 421, `${message}\n`);
+  }
+
+  private isListedHost(host: string): boolean {
+    return this.hosts.has(host) || this.hosts.has('*');
+  }
+
   private allowedOrigin(origin: string): string | undefined {
-    if (this.origins === undefined) return '*';
+    if (this.origins.has('*')) return '*';
+    return this.isTrustedOrigin(origin) ? origin : undefined;
+  }
+
+  private isTrustedOrigin(origin: string): boolean {
+    if (this.origins.size === 0) return LOOPBACK_ORIGIN.test(origin);
     const exact = withPort(origin);
-    const anyPort = exact.replace(/:\d+$/, ':*');
-    return this.origins.has(exact) || this.origins.has(anyPort) ? origin : undefined;
+    return this.origins.has(exact) || this.origins.has(exact.replace(/:\d+$/, ':*'));
   }
 }
 
@@ -102,10 +134,6 @@ function callsApi(exchange: HttpExchange): boolean {
   if (method === 'GET' || method === 'HEAD')
     return wantsWebSocket(exchange) || path.startsWith('/v2/');
   return method !== 'OPTIONS';
-}
-
-function setOrAll(list: readonly string[]): ReadonlySet<string> | undefined {
-  return list.length === 0 || list.includes('*') ? undefined : new Set(list);
 }
 
 /** Browsers leave a standard port out, flags name it. */
@@ -131,4 +159,12 @@ To fix this, choose one of the following options:
 
 This requirement has been added to help prevent "DNS Rebinding" attacks (CVE-2018-5702).
 `;
+}
+
+function unknownBrowserHost(host: string, names: ReadonlySet<string>): string {
+  return `etcd does not serve browsers under the name ${JSON.stringify(host)} without TLS, because another web site could point its own name at this member (DNS rebinding).
+
+Use localhost, an IP address or a name from --advertise-client-urls. Or start the member with
+  --host-whitelist=${[...names].join()}
+and add every other name or address that its HTTP clients and probes use.`;
 }

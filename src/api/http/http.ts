@@ -4,6 +4,7 @@
 // server/etcdserver/api/etcdhttp/{version,health,peer}.go.
 
 import { utf8 } from '../../base/bytes.js';
+import { isEtcdError } from '../../base/errors.js';
 import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
@@ -23,6 +24,7 @@ import { MetricHistory } from '../console/metric-history.js';
 import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
 import { TrafficRoute } from '../console/traffic-route.js';
 import type { AuditLog } from '../grpc/audit/audit-log.js';
+import { identify } from '../grpc/callers.js';
 import { addV2 } from '../v2/v2-routes.js';
 import { addConsole } from './console.js';
 import { addDebugPages } from './debug-pages.js';
@@ -65,9 +67,10 @@ export function memberRoutes(
   probes.addTo(client);
   // As in Go etcd, the metrics port tries the read also during the start.
   probes.addTo(metrics, { server, isStopping: ports.isStopping });
-  for (const routes of [client, metrics]) {
-    routes.any('/metrics', (exchange) => page.answer(exchange));
-  }
+  metrics.any('/metrics', (exchange) => page.answer(exchange));
+  client.any('/metrics', (exchange) =>
+    checkRoot(ports, exchange, (isRoot) => page.answer(exchange, isRoot)),
+  );
   client.get('/version', (exchange) => version(server, exchange));
   addDebugPages(client, server, ports.options.process);
   const bodies = new BodyBudget(ports.grpc.requests);
@@ -76,6 +79,21 @@ export function memberRoutes(
   if (ports.options.hasV2) addV2(client, shared, (origin) => isListedOrigin(ports.options, origin));
   else client.below('/v2/', (exchange) => plainError(exchange, 404, V2_IS_OFF));
   return { client, metrics, peer };
+}
+
+/** Unlike on the gateway, a client certificate counts, because a scraper cannot log in. */
+function checkRoot(
+  { server, isStarting }: HttpPorts,
+  exchange: HttpExchange,
+  done: (isRoot: boolean) => void,
+): void {
+  // The member may have missed `auth enable`, or the revocation of a role.
+  if (isStarting?.()) return done(false);
+  const caller = { peer: exchange.peer, metadata: (name: string) => exchange.header(name) };
+  identify(server, caller, (identity) => {
+    if (!server.isRunning()) return exchange.abort();
+    done(!isEtcdError(identity) && server.state.auth.rootRefusal(identity) === undefined);
+  });
 }
 
 /** What people and programs without gRPC ask. */

@@ -1,6 +1,6 @@
 // `/metrics`: the member's figures as Prometheus reads them.
 //
-// Method and query do not matter, and nobody is asked who he is, as with etcd. What the scraper
+// Method and query do not matter, and no login is needed, as with etcd. What the scraper
 // accepts decides about gzip only: the text is the same for all, and the one format that every
 // version of Prometheus reads. Source: client_golang promhttp.
 
@@ -8,6 +8,7 @@ import { utf8 } from '../../base/bytes.js';
 import type { Registry, Scalar } from '../../base/metrics.js';
 import type { Host } from '../../host/host.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
+import { withoutTenants } from '../console/tenant-redaction.js';
 
 const FORMAT = 'text/plain; version=0.0.4; charset=utf-8; escaping=';
 const GZIP: HttpHeader = ['Content-Encoding', 'gzip'];
@@ -34,12 +35,13 @@ export class MetricsPage {
     this.served = byStatus.of('200');
   }
 
-  answer(exchange: Pick<HttpExchange, 'header' | 'respond'>): void {
+  answer(exchange: Pick<HttpExchange, 'header' | 'respond'>, showsTenants = true): void {
     const escaping = /escaping=allow-utf-8/.test(exchange.header('accept') ?? '')
       ? 'allow-utf-8'
       : 'underscores';
     const type: HttpHeader = ['Content-Type', FORMAT + escaping];
-    const page = utf8(this.registry.page());
+    const text = this.registry.page();
+    const page = utf8(showsTenants ? text : withoutTenants(text));
     if (takesGzip(exchange.header('accept-encoding') ?? '')) {
       exchange.respond(200, [type, GZIP], this.host.compression.gzip(page));
     } else exchange.respond(200, [type], page);

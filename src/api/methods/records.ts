@@ -1,7 +1,9 @@
 // One record per gRPC method, with all that a member and the proxy know about it besides its handler.
 // The compiler requires one for every method in proto/. rules.ts explains the fields.
 
+import { isReadOnlyTxn } from '../../mvcc/transaction.js';
 import type { MethodDescription } from '../../wire/description.js';
+import { AlarmAction } from '../../wire/gen/etcdserverpb.js';
 import type { MethodTypes } from '../../wire/gen/method-types.js';
 import { EXTENSION_SERVICES, SERVICES } from '../../wire/gen/services.js';
 import {
@@ -26,6 +28,7 @@ const RULES = {
     access: 'keys',
     backpressure: 'handler',
     audit: ['key', 'range_end', 'revision'],
+    changesNothing: true,
     keys: RANGE_KEYS,
     tenant: 'translated',
     learner: { serves: ({ serializable }) => serializable },
@@ -60,6 +63,7 @@ const RULES = {
     access: 'entry',
     backpressure: 'handler',
     audit: ['key', 'range_end', 'lease', 'revision'],
+    changesNothing: { when: isReadOnlyTxn },
     keys: TXN_KEYS,
     tenant: 'custom',
     logText: txnText,
@@ -99,11 +103,18 @@ const RULES = {
     access: 'credential',
     backpressure: 'handler',
     audit: ['ID'],
+    changesNothing: true,
     keys: LEASE_KEYS,
     tenant: 'custom',
     whenUnavailable: 'unavailable',
   },
-  'Lease.LeaseLeases': { access: 'keys', backpressure: 'handler', audit: [], tenant: 'custom' },
+  'Lease.LeaseLeases': {
+    access: 'keys',
+    backpressure: 'handler',
+    audit: [],
+    changesNothing: true,
+    tenant: 'custom',
+  },
 
   'Cluster.MemberAdd': {
     access: 'late root',
@@ -118,6 +129,7 @@ const RULES = {
     access: 'late credential',
     backpressure: 'none',
     audit: [],
+    changesNothing: true,
     skipsRateLimit: true,
     whenUnavailable: 'serves',
   },
@@ -128,17 +140,24 @@ const RULES = {
     access: 'late credential',
     backpressure: 'none',
     audit: ['action', 'memberID', 'alarm'],
+    changesNothing: { when: ({ action }) => action === AlarmAction.get },
   },
   'Maintenance.Status': {
     access: 'credential',
     backpressure: 'none',
     audit: [],
+    changesNothing: true,
     learner: 'serves',
     whenUnavailable: 'serves',
   },
   'Maintenance.Defragment': { access: 'root', backpressure: 'none', audit: [] },
-  'Maintenance.Hash': { access: 'root', backpressure: 'none', audit: [] },
-  'Maintenance.HashKV': { access: 'root', backpressure: 'none', audit: ['revision'] },
+  'Maintenance.Hash': { access: 'root', backpressure: 'none', audit: [], changesNothing: true },
+  'Maintenance.HashKV': {
+    access: 'root',
+    backpressure: 'none',
+    audit: ['revision'],
+    changesNothing: true,
+  },
   'Maintenance.Snapshot': {
     access: 'root',
     backpressure: 'handler',
@@ -152,23 +171,30 @@ const RULES = {
 
   'Auth.AuthEnable': { access: 'entry', backpressure: 'none', audit: [] },
   'Auth.AuthDisable': { access: 'entry', backpressure: 'none', audit: [] },
-  'Auth.AuthStatus': { access: 'entry', backpressure: 'none', audit: [] },
+  'Auth.AuthStatus': { access: 'entry', backpressure: 'none', audit: [], changesNothing: true },
   'Auth.Authenticate': {
     access: 'nothing',
     backpressure: 'none',
     audit: ['name'],
+    changesNothing: true,
     whenUnavailable: 'unavailable',
   },
   'Auth.UserAdd': { access: 'entry', backpressure: 'none', audit: ['name'] },
-  'Auth.UserGet': { access: 'entry', backpressure: 'wait', audit: ['name'] },
-  'Auth.UserList': { access: 'entry', backpressure: 'wait', audit: [] },
+  'Auth.UserGet': { access: 'entry', backpressure: 'wait', audit: ['name'], changesNothing: true },
+  'Auth.UserList': { access: 'entry', backpressure: 'wait', audit: [], changesNothing: true },
   'Auth.UserDelete': { access: 'entry', backpressure: 'none', audit: ['name'] },
   'Auth.UserChangePassword': { access: 'entry', backpressure: 'none', audit: ['name'] },
   'Auth.UserGrantRole': { access: 'entry', backpressure: 'none', audit: ['user', 'role'] },
   'Auth.UserRevokeRole': { access: 'entry', backpressure: 'none', audit: ['name', 'role'] },
   'Auth.RoleAdd': { access: 'entry', backpressure: 'none', audit: ['name'] },
-  'Auth.RoleGet': { access: 'entry', backpressure: 'wait', audit: ['role'], ...VERBATIM },
-  'Auth.RoleList': { access: 'entry', backpressure: 'wait', audit: [] },
+  'Auth.RoleGet': {
+    access: 'entry',
+    backpressure: 'wait',
+    audit: ['role'],
+    changesNothing: true,
+    ...VERBATIM,
+  },
+  'Auth.RoleList': { access: 'entry', backpressure: 'wait', audit: [], changesNothing: true },
   'Auth.RoleDelete': { access: 'entry', backpressure: 'none', audit: ['role'] },
   'Auth.RoleGrantPermission': {
     access: 'entry',
@@ -205,7 +231,13 @@ const RULES = {
     audit: ['name', 'key', 'lease'],
     ...VERBATIM,
   },
-  'Election.Leader': { access: 'calls', backpressure: 'wait', audit: ['name'], ...VERBATIM },
+  'Election.Leader': {
+    access: 'calls',
+    backpressure: 'wait',
+    audit: ['name'],
+    changesNothing: true,
+    ...VERBATIM,
+  },
   'Election.Observe': { access: 'calls', backpressure: 'handler', audit: ['name'], ...VERBATIM },
   'Election.Resign': {
     access: 'calls',
@@ -218,12 +250,14 @@ const RULES = {
     access: 'nothing',
     backpressure: 'none',
     audit: 'no line',
+    changesNothing: true,
     whenUnavailable: 'serves',
   },
   'Health.List': {
     access: 'nothing',
     backpressure: 'none',
     audit: 'no line',
+    changesNothing: true,
     whenUnavailable: 'serves',
   },
   'Health.Watch': {
@@ -246,6 +280,7 @@ const RULES = {
     access: 'credential',
     backpressure: 'handler',
     audit: ['prefix'],
+    changesNothing: true,
     keys: USAGE_KEYS,
     tenant: 'unchanged',
   },
@@ -254,6 +289,7 @@ const RULES = {
     access: 'root',
     backpressure: 'wait',
     audit: [],
+    changesNothing: true,
     keys: TRAFFIC_KEYS,
     tenant: 'unchanged',
     learner: 'serves',
@@ -270,8 +306,13 @@ const RULES = {
     backpressure: 'none',
     audit: ['name', 'max_bytes', 'max_keys', 'max_rps'],
   },
-  'Tenant.TenantGet': { access: 'root', backpressure: 'wait', audit: ['name'] },
-  'Tenant.TenantList': { access: 'root', backpressure: 'wait', audit: [] },
+  'Tenant.TenantGet': {
+    access: 'root',
+    backpressure: 'wait',
+    audit: ['name'],
+    changesNothing: true,
+  },
+  'Tenant.TenantList': { access: 'root', backpressure: 'wait', audit: [], changesNothing: true },
   'Tenant.TenantDelete': { access: 'root', backpressure: 'none', audit: ['name'] },
   'Tenant.TenantAddUser': { access: 'root', backpressure: 'wait', audit: ['name', 'user'] },
   'Tenant.TenantRemoveUser': { access: 'root', backpressure: 'none', audit: ['name', 'user'] },
@@ -282,8 +323,13 @@ const RULES = {
     audit: ['name', 'max_bytes', 'max_keys', 'max_rps', 'tenant_id'],
   },
 
-  'Sasl.Mechanisms': { access: 'nothing', backpressure: 'none', audit: [] },
-  'Sasl.Step': { access: 'nothing', backpressure: 'none', audit: ['mechanism'] },
+  'Sasl.Mechanisms': { access: 'nothing', backpressure: 'none', audit: [], changesNothing: true },
+  'Sasl.Step': {
+    access: 'nothing',
+    backpressure: 'none',
+    audit: ['mechanism'],
+    changesNothing: true,
+  },
 } satisfies { readonly [Name in MethodName]: RulesOf<MethodTypes[Name]> };
 
 /** The names of the methods that have these rules. */

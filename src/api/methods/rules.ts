@@ -39,6 +39,8 @@ export interface Rules<Request = object, Response = object> {
   readonly backpressure: 'wait' | 'handler' | 'none';
   /** The request fields, at any depth, that the audit log copies. Never list a value or a secret. */
   readonly audit: readonly string[] | 'no line';
+  /** Every other unary method is a change, which needs its audit line before its response. */
+  readonly changesNothing?: true | { when(request: Request): boolean };
   /** The ID of the object that the call has created, for the audit log. */
   createdId?(response: Response): bigint | undefined;
   /** `handler`: the tenants' and the proxy's handlers translate them. `verbatim`: nothing does. */

@@ -83,7 +83,7 @@ export function readFile(path: string): { readonly text: string } | { readonly c
 
 const MORE_DOCUMENTS =
   'ignoring everything after the first YAML document of the configuration file; remove the "---" line between the settings';
-const DEFAULT_IF_EMPTY = new Set([...URLS, 'host-whitelist']);
+const DEFAULT_IF_EMPTY = new Set(URLS);
 
 export function readConfig(parsed: YamlResult): ConfigFileResult {
   if ('complaint' in parsed) {

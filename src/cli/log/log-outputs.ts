@@ -10,7 +10,8 @@ import { quote, systemWords } from '../command/go-text.js';
 import { LogFile, type LogOutput } from './log-file.js';
 import { LogRotation } from './log-rotation.js';
 import { JOURNAL, type LogSettings } from './log-settings.js';
-import { isPipe, LOG_QUEUE_BYTES_MAX, PipeOutput } from './pipe-output.js';
+import { LOG_QUEUE_BYTES_MAX, PipeOutput } from './pipe-output.js';
+import { isPipe } from './pipe.js';
 import { unblockTerminal } from './terminal-output.js';
 
 const JOURNAL_SOCKET = '/run/systemd/journal/socket';

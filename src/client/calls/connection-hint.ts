@@ -17,6 +17,7 @@ export interface ConnectionFailure {
 
 interface ConnectionState {
   readonly hasConnected: boolean;
+  readonly token: string | undefined;
   failures(): ConnectionFailure[];
 }
 

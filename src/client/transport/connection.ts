@@ -63,6 +63,11 @@ export class Connection implements ClientPort {
     return this.access.balance.options.host;
   }
 
+  /** The token of the last login. */
+  get token(): string | undefined {
+    return this.access.credentials.metadata.find(([name]) => name === 'token')?.[1];
+  }
+
   get endpointCount(): number {
     return this.access.balance.endpointCount;
   }

@@ -290,7 +290,7 @@ async function post(
   // etcd's CORS response does not allow these headers from another origin.
   if (`${url}/`.startsWith(`${pageOrigin() ?? url}/`)) {
     if (requireLeader) headers['grpc-metadata-hasleader'] = 'true';
-    // It proves the origin to a member with --cors, also through a proxy that rewrites Host.
+    // It proves the origin to the member, also through a proxy that rewrites Host.
     if (pageOrigin() !== undefined) headers['x-etcd-console'] = '1';
   }
   const body = JSON.stringify(request);

@@ -44,6 +44,8 @@ export interface GrpcServerOptions {
     kind: CallKind,
     request: Uint8Array | undefined,
   ) => EtcdError | undefined;
+  /** Runs before any response leaves the server, after the observer has seen the call's end. */
+  readonly beforeResponse?: (() => void) | undefined;
   readonly onDisconnect?: OnDisconnect;
   readonly observer?: GrpcObserver;
   readonly slowCalls?: SlowCallsOptions;

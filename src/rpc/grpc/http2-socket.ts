@@ -58,10 +58,17 @@ const SOCKETS_PER_SLICE = 256;
 /** Sockets between two looks at the clock: a write may take 10 µs, or 100 on a busy machine. */
 const SOCKETS_PER_CHECK = 16;
 
+interface FlusherPorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly beforeResponse?: (() => void) | undefined;
+}
+
 /** Writes the sockets that have output at the end of each turn. */
 export class Flusher {
   private readonly clock: Clock;
   private readonly timers: Timers;
+  private readonly beforeResponse: (() => void) | undefined;
   private readonly pool = new SlabPool();
   private readonly output = new Output(this.pool);
   private dirty: Http2Socket[] = [];
@@ -72,7 +79,8 @@ export class Flusher {
   private readonly probing = new Set<Http2Socket>();
   private probeTimer: TimerHandle | undefined = undefined;
 
-  constructor(ports: { readonly clock: Clock; readonly timers: Timers }) {
+  constructor(ports: FlusherPorts) {
+    this.beforeResponse = ports.beforeResponse;
     this.clock = ports.clock;
     this.timers = ports.timers;
   }
@@ -126,7 +134,7 @@ export class Flusher {
     const endUs = isLong ? this.clock.monotonicUs() + SLICE_MS * 1000 : 0;
     while (this.dirtyAt < end) {
       const socket = this.dirty[this.dirtyAt++] as Http2Socket;
-      socket.flush(this.output);
+      socket.flush(this.output, this.beforeResponse);
       if (!isLong || this.dirtyAt % SOCKETS_PER_CHECK !== 0) continue;
       if (this.clock.monotonicUs() >= endUs) break;
     }
@@ -281,12 +289,13 @@ export class Http2Socket implements ConnectionEvents, ConnectionOwner, WheelItem
   }
 
   /** Called by the flusher: one write. */
-  flush(output: Output): void {
+  flush(output: Output, beforeWrite: (() => void) | undefined): void {
     this.isDirty = false;
     if (this.isClosed || this.isFull) return;
     this.http2.produce(output);
     const run = output.take();
     if (run.chunks.length > 0) {
+      beforeWrite?.();
       this.slabsInFlight.push(run.slabs);
       for (const { length } of run.chunks) this.sentBytes += length;
       if (!this.connection.write(run.chunks, this.onWritten)) {

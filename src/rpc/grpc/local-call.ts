@@ -245,6 +245,7 @@ class LocalServerCall extends AdmittedCall<AnswerGate | undefined> implements Ru
   private deliverAnswers(): void {
     const caller = this.caller;
     if (caller === undefined) return;
+    this.server.options.beforeResponse?.();
     if (this.owesTaken && this.held.length === 0 && !caller.isCancelled) {
       this.owesTaken = false;
       caller.events.onTaken?.();

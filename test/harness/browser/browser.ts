@@ -28,7 +28,8 @@ export async function openBrowser(
   prepareHome?.(folder);
   const browser = await chromium.launchPersistentContext(folder, {
     executablePath,
-    args: ['--disable-gpu'],
+    // Every name below .test leads to this machine, as after a DNS rebinding.
+    args: ['--disable-gpu', '--host-resolver-rules=MAP *.test 127.0.0.1'],
     // Playwright's handlers would keep the test running.
     handleSIGTERM: false,
     handleSIGHUP: false,

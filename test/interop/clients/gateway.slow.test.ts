@@ -103,7 +103,7 @@ function comparable(answer: Answer, { names }: Side): string {
 }
 
 async function start(t: TestContext, binary: string): Promise<Side> {
-  const member = await startServer(t, { binary, flags: ['--bcrypt-cost', '4'] });
+  const member = await startServer(t, { binary, flags: ['--bcrypt-cost', '4', '--cors=*'] });
   await member.untilStorageVersion();
   const { clientUrl: url, peerUrl } = member;
   const { body } = await ask(url, { path: 'cluster/member/list', body: '' });

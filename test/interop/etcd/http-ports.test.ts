@@ -24,6 +24,8 @@ import { newMember } from '../../harness/built-server.js';
 import { readDifferences } from '../../../tools/differential/accepted.js';
 
 const DIFFERENCES = readDifferences().map(({ id }) => id);
+/** The default of Go etcd. */
+const ANY_ORIGIN = '--cors=*';
 const BINARIES = [GO_ETCD, OUR_ETCD];
 
 type Places = Partial<Record<PortName, Place>>;
@@ -72,7 +74,7 @@ async function compare(places: readonly Places[], all: readonly PortRequest[]): 
 
 test('a member with one port for clients', { skip }, async (t) => {
   const places = BINARIES.map(async (binary) => {
-    const member = await start(t, binary);
+    const member = await start(t, binary, { flags: [ANY_ORIGIN] });
     await member.start();
     await member.untilStorageVersion();
     return placesOf(member);
@@ -136,7 +138,7 @@ test('a learner', { skip }, async (t) => {
       name: 'm2',
       peerPort,
       initialCluster: `m1=${voter.peerUrl},m2=${peerUrl}`,
-      flags: ['--initial-cluster-state=existing'],
+      flags: ['--initial-cluster-state=existing', ANY_ORIGIN],
     });
     learner.spawn();
     await learner.untilLogged(/ready to serve client requests/, 30_000);

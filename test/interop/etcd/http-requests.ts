@@ -187,7 +187,8 @@ export const MANY_PORTS: readonly PortRequest[] = [
   ask('client', 'GET /version'),
   ...[...PROBES, ...OTHER_METHODS, ...PATHS].map((line) => ask('metrics', line)),
   ask('metrics', 'GET /metrics', { ownBody: true }),
-  ask('metrics', 'GET /health', { headers: ['Host: evil.example', 'Origin: http://a.example'] }),
+  ask('metrics', 'GET /health', { headers: ['Host: evil.example'] }),
+  ask('metrics', 'GET /health', { headers: ['Origin: http://a.example'] }),
   ask('metrics', 'POST /v3/kv/range', { body: '{}' }),
 ];
 

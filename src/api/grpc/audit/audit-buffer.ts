@@ -10,20 +10,33 @@ const ZERO = 0x30;
 
 export interface AuditSink {
   readonly buffer: AuditBuffer;
+  /** The size of the lines that wait because a write has failed. */
+  readonly waitingBytes: number;
+  /** A part of the buffer is reserved for the lines of changes. */
+  hasCapacity(kind: 'change' | 'other'): boolean;
   /** A complete line has been added to the buffer. */
-  endLine(): void;
+  endLine(isChange: boolean): void;
+  /** Counts a line for which there was no capacity. */
+  dropLine(): void;
+  /** Writes the buffer if it has the line of a change. */
+  beforeResponse(): void;
 }
 
 export class AuditBuffer {
   length = 0;
   private bytes = new Uint8Array(CAPACITY_BYTES);
 
-  /** Empties the buffer. The result is valid until the next write. */
-  take(): Uint8Array {
-    const taken = this.bytes.subarray(0, this.length);
-    if (this.bytes.length > CAPACITY_BYTES) this.bytes = new Uint8Array(CAPACITY_BYTES);
-    this.length = 0;
-    return taken;
+  /** The result is valid until the next change of the buffer. */
+  viewFrom(start: number): Uint8Array {
+    return this.bytes.subarray(start, this.length);
+  }
+
+  /** Removes the first bytes. */
+  discard(count: number): void {
+    this.bytes.copyWithin(0, count, this.length);
+    this.length -= count;
+    if (this.length === 0 && this.bytes.length > CAPACITY_BYTES)
+      this.bytes = new Uint8Array(CAPACITY_BYTES);
   }
 
   add(part: Uint8Array): void {

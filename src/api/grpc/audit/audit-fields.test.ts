@@ -35,5 +35,5 @@ test('puts and revisions are written as their JSON text', () => {
       new RequestFields(PutRequestDescription, put, recordOf('/etcdserverpb.KV/Put').audit).text +
       revision;
   }
-  assert.equal(fromUtf8(buffer.take()), expected);
+  assert.equal(fromUtf8(buffer.viewFrom(0)), expected);
 });

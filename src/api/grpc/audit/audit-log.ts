@@ -4,6 +4,7 @@
 import { EMPTY_BYTES, utf8 } from '../../../base/bytes.js';
 import { Code, codeName } from '../../../base/errors.js';
 import { AUDIT_FIELDS_BYTES } from '../../../base/limits.js';
+import type { Registry } from '../../../base/metrics.js';
 import type { Clock, Host } from '../../../host/host.js';
 import type { Peer } from '../../../rpc/server-call.js';
 import type { MessageDescription } from '../../../wire/description.js';
@@ -11,7 +12,9 @@ import { PutRequestDescription } from '../../../wire/gen/etcdserverpb.js';
 import type { GrpcStatus } from '../../../wire/grpc.js';
 import { hostAndPort } from '../../../wire/ip-address.js';
 import { ProtobufError } from '../../../wire/protobuf.js';
+import type { MethodRecord } from '../../methods/records.js';
 import type { AuditSink } from './audit-buffer.js';
+import { isChange, mayChange } from './audited-changes.js';
 import { addPutFields, textField } from './audit-fields.js';
 import { RejectionLimit } from './audit-rejections.js';
 import { RequestFields } from './audit-request.js';
@@ -23,6 +26,8 @@ export interface AuditEntry {
   readonly peer: Peer;
   /** The gRPC method or the HTTP route; never text from the client. */
   readonly path: string;
+  /** Undefined for an HTTP route, whose effects have the lines of their gRPC calls. */
+  readonly method?: MethodRecord;
   readonly user: string;
   /** The user's tenant, to which the request's keys are relative. */
   readonly tenant: string | undefined;
@@ -42,7 +47,7 @@ export interface AuditEntry {
   readonly responseBytes?: number;
 }
 
-/** After any other error, such as a timeout or NOSPACE, a write may have been applied. */
+/** After any other error, such as a timeout, a write may have been applied. */
 const REJECTIONS: ReadonlySet<number> = new Set([
   ...[Code.invalidArgument, Code.notFound, Code.alreadyExists, Code.permissionDenied],
   ...[Code.failedPrecondition, Code.outOfRange, Code.unimplemented, Code.unauthenticated],
@@ -56,6 +61,15 @@ const DURATION = utf8(',"duration_us":');
 
 export function isRejection({ code, rejectedFor }: GrpcStatus): boolean {
   return rejectedFor !== undefined || REJECTIONS.has(code);
+}
+
+export function sampleAuditLog(registry: Registry, sink: Pick<AuditSink, 'waitingBytes'>): void {
+  registry.sampled(
+    'gauge',
+    'etcd_server_audit_log_waiting_bytes',
+    'The size of the audit lines that the member could not write yet. At 24 MiB, it refuses changes.',
+    () => sink.waitingBytes,
+  );
 }
 
 export class AuditLog {
@@ -80,6 +94,10 @@ export class AuditLog {
 
   /** HOT: bench/suites/audit. */
   record(entry: AuditEntry, status: GrpcStatus, isRejected: boolean): void {
+    if (!this.sink.hasCapacity('other') && (isRejected || !isChangeEntry(entry))) {
+      this.sink.dropLine();
+      return;
+    }
     const limit = entry.isAnonymous ? this.anonymous : isRejected ? this.rejected : undefined;
     if (limit?.hasCapacity() === false) {
       limit.drop(groupOf(entry, status));
@@ -130,13 +148,17 @@ export class AuditLog {
     buffer.add(REVISION);
     buffer.addInteger(Math.max(0, entry.revision));
     buffer.add(result);
-    return this.endLine(start);
+    return this.endLine(start, entry.method !== undefined && mayChange(entry.method));
   }
 
   private writeSummary(members: string): number {
+    if (!this.sink.hasCapacity('other')) {
+      this.sink.dropLine();
+      return members.length;
+    }
     const start = this.startLine();
     this.sink.buffer.add(utf8(`${members}}\n`));
-    return this.endLine(start);
+    return this.endLine(start, false);
   }
 
   private startLine(): number {
@@ -147,9 +169,9 @@ export class AuditLog {
     return start;
   }
 
-  private endLine(start: number): number {
+  private endLine(start: number, isOfChange: boolean): number {
     const sizeBytes = this.sink.buffer.length - start;
-    this.sink.endLine();
+    this.sink.endLine(isOfChange);
     return sizeBytes;
   }
 
@@ -166,6 +188,10 @@ export class AuditLog {
       this.timeText[end - i] = 0x30 + (rest % 10);
     }
   }
+}
+
+function isChangeEntry({ method, request }: AuditEntry): boolean {
+  return method !== undefined && isChange(method, request);
 }
 
 /** Puts are written without decoding, by `addPutFields`. */

@@ -5,6 +5,7 @@ import { hex } from '../../../base/units.js';
 import { type Client, EtcdError, type TlsOptions } from '../../../client/client.js';
 import { type MemberStatus, statusFromMetrics } from '../../../client/admin/doctor/facts.js';
 import { Metrics } from '../../../client/admin/doctor/metrics-text.js';
+import { connectionStateOf } from '../../../client/calls/connection-hint.js';
 import { parseEndpoint } from '../../../client/calls/endpoint.js';
 import { createNodeHost } from '../../../host/node/node-host.js';
 import { getText, type TextRequest } from '../../../client/transport/http-text.js';
@@ -44,7 +45,7 @@ export async function probe(
     client?.rpc.cluster.memberList({}, call.limit).catch(note),
     fetchText(call, endpoint, { target: '/metrics', ...call.limit }),
   ]);
-  const parsed = new Metrics(page instanceof Error ? '' : page);
+  const parsed = await withTenantNames(call, endpoint, client, parse(page));
   const metricsId = parsed.active('etcd_server_id')[0]?.server_id;
   const id = response?.header ? hex(response.header.memberId) : metricsId;
   // Behind a load balancer they may be another member's.
@@ -60,6 +61,24 @@ export async function probe(
     error: rpcError ?? (page instanceof Error ? page.message : undefined),
     client: response && client,
   };
+}
+
+function parse(page: string | Error): Metrics {
+  return new Metrics(page instanceof Error ? '' : page);
+}
+
+/** A member names the tenants that it refuses only to root, whose token the client has by now. */
+async function withTenantNames(
+  call: Invocation,
+  endpoint: string,
+  client: Client | undefined,
+  metrics: Metrics,
+): Promise<Metrics> {
+  const token = client && connectionStateOf(client)?.token;
+  if (!token || metrics.active('etcd_tenant_writes_refused').length === 0) return metrics;
+  const headers = [['Authorization', token]] as const;
+  const page = await fetchText(call, endpoint, { target: '/metrics', headers, ...call.limit });
+  return page instanceof Error ? metrics : parse(page);
 }
 
 /** Rethrows anything but the failure of a request. */

@@ -121,7 +121,9 @@ function refusedTenants(members: readonly MemberFacts[]): Observation[] {
         .map(({ tenant }) => tenant);
     const tenants = [...new Set(members.flatMap(refusedBy))];
     if (tenants.length === 0) return [];
-    const subject = `${tenants.length === 1 ? 'tenant' : 'tenants'} ${tenants.join(', ')}`;
+    const subject = tenants.includes('')
+      ? 'one or more tenants, whose names only root sees,'
+      : `${tenants.length === 1 ? 'tenant' : 'tenants'} ${tenants.join(', ')}`;
     const refusing = namesOf(members.filter((one) => refusedBy(one).length > 0));
     const message = `The writes of ${subject} are refused by ${refusing}: ${cause}.`;
     return [{ severity, message, fix }];
