@@ -19,7 +19,9 @@ export interface Change {
   readonly key: string;
   /** undefined deletes the key. */
   readonly value: Uint8Array | undefined;
-  readonly lease?: bigint;
+  readonly lease?: bigint | undefined;
+  /** `migrate` writes nothing if the key has a higher mod revision. With 0, the key must not exist. */
+  readonly modRevisionMax?: number;
   /** The source's record, if the change is a watch event. */
   readonly origin?: KeyValue;
 }

@@ -14,14 +14,17 @@ import {
   newRangeRequest,
   newRequestOp,
   type RequestOp,
+  type TxnResponse,
 } from '../wire/gen/etcdserverpb.js';
 import { prefixRange } from '../client/calls/keys.js';
+import { hasReason } from '../client/calls/etcd-error.js';
 import type { Change } from './batch-writer.js';
+import { guardWrites } from './guarded-writes.js';
 import { scanKeys } from './key-scan.js';
 import type { Position } from './position.js';
 import { isRaftMark } from './raft-mark.js';
 import type { Remote } from './remote.js';
-import { quoteKey, TransferError } from './transfer-error.js';
+import { Collision, quoteKey, TransferError } from './transfer-error.js';
 import { areWitnesses } from './witnesses.js';
 
 export type Run = readonly [first: number, last: number];
@@ -141,8 +144,12 @@ export class Checkpoint {
     return runs.filter(([, last]) => last > 0);
   }
 
-  /** Writes `position` exactly once, with the operations that `pack` makes of the state changes. */
-  async commit(position: Position, pack: (state: readonly Change[]) => RequestOp[]): Promise<void> {
+  /** Writes `position` exactly once, together with `changes`. */
+  async commit(
+    position: Position,
+    pack: (changes: readonly Change[]) => RequestOp[],
+    changes: readonly Change[] = [],
+  ): Promise<void> {
     const { key, modRevision } = this;
     const continues = modRevision === this.run[1] + 1;
     const run: Run = [continues ? this.run[0] : modRevision, modRevision];
@@ -151,14 +158,11 @@ export class Checkpoint {
     );
     const ended =
       continues || this.run[1] === 0 ? [] : [{ key: this.keyOf(this.run), value: EMPTY_BYTES }];
-    const { succeeded, header, responses } = await this.destination.txn({
-      compare: [newCompare({ key, target: CompareTarget.mod, modRevision })],
-      success: pack([...ended, { key, value }]),
-      failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
-    });
+    const operations = pack([...changes, ...ended, { key, value }]);
+    const { succeeded, header, responses } = await this.send(operations, changes);
     const found = responses[0]?.responseRange?.kvs[0];
     if (!succeeded && !bytesEqual(found?.value ?? EMPTY_BYTES, value)) {
-      throw new Superseded(key);
+      throw found?.modRevision === modRevision ? new Collision() : new Superseded(key);
     }
     this.modRevision = found?.modRevision ?? header?.revision ?? 0;
     this.run = run;
@@ -166,6 +170,20 @@ export class Checkpoint {
     if (last?.[1] === this.modRevision - 1) last[1]++;
     else this.recentRuns.push([this.modRevision, this.modRevision]);
     this.storedRunCount += ended.length;
+  }
+
+  private async send(operations: RequestOp[], changes: readonly Change[]): Promise<TxnResponse> {
+    const { key, modRevision } = this;
+    const { compare, success } = guardWrites(operations, changes, `${key}/absent/`);
+    try {
+      return await this.destination.txn({
+        compare: [newCompare({ key, target: CompareTarget.mod, modRevision }), ...compare],
+        success,
+        failure: [newRequestOp({ requestRange: newRangeRequest({ key }) })],
+      });
+    } catch (error) {
+      throw hasReason(error, 'keyNotFound') ? new Collision() : error;
+    }
   }
 
   private parse(value: Uint8Array): Position & { run: Run } {

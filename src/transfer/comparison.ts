@@ -97,7 +97,7 @@ export class Plan {
   }
 
   add(pair: Pair): void {
-    const { key, original, copy, isOwn } = pair;
+    const { key, original, copy, isOwn, isIntact } = pair;
     const isChanged = changeOf(pair, this.deletesExtra) !== undefined;
     if (copy !== undefined) this.destinationKeys++;
     if (original === undefined) {
@@ -111,7 +111,10 @@ export class Plan {
     this.fingerprints.push(fingerprintOf(original));
     if (isChanged) this.written++;
     if (original.lease !== 0n) this.leased++;
-    if (copy !== undefined && !isEqual(original, copy)) this.overwritten++;
+    // The lease of an intact copy is the migration's own.
+    const isKept =
+      isIntact && copy ? bytesEqual(copy.value, original.value) : isEqual(original, copy);
+    if (copy !== undefined && !isKept) this.overwritten++;
     if (isAmongNewest(this.newest, original)) this.newest = withChange(this.newest, key, original);
   }
 

@@ -60,7 +60,8 @@ export class Continuity {
     // An unfinished copy has added keys that `position.keys` does not count.
     const isOld = original !== undefined && original.createRevision <= this.position.revision;
     if (isOwn && (isOld || !this.position.copying)) this.ownKeys++;
-    if (isOld && pair.copy === undefined) this.lostCopies++;
+    // The copy of a leased key may have expired.
+    if (isOld && pair.copy === undefined && original.lease === 0n) this.lostCopies++;
     if (isConflict(pair, position.accepted ?? 0) && conflicts.count++ < CONFLICTS_NAMED_MAX)
       conflicts.keys.push(key);
     if (original !== undefined) {

@@ -31,18 +31,18 @@ async function start(extraKeys = new Set([hashKey('d/extra')])) {
   return { cluster, stream: cluster.watches[0], watch, warnings, store, replicate };
 }
 
-for (const [steps, isIntact, collisions, warningCount = 0] of [
-  ['', true, 'extra'],
-  ['replicate copy, replicate new', true, 'extra'],
-  ['put copy', false, 'extra'],
-  ['delete copy', false, 'extra'],
-  ['put extra', true, 'extra'],
-  ['delete extra', true, ''],
-  ['put new, put new, put next', true, 'extra new', 1],
-  ['replicate extra', true, ''],
-  ['replicate extra, put extra', false, ''],
-  ['put copy, put extra', false, 'extra'],
-  ['put state/runs/1-2', true, 'extra'],
+for (const [steps, isIntact, warningCount = 0] of [
+  ['', true],
+  ['replicate copy, replicate new', true],
+  ['put copy', false],
+  ['delete copy', false],
+  ['put extra', true],
+  ['delete extra', true],
+  ['put new, put new, put next', true, 1],
+  ['replicate extra', true],
+  ['replicate extra, put extra', false],
+  ['put copy, put extra', false],
+  ['put state/runs/1-2', true],
 ]) {
   test(`after "${steps}" the copy is ${isIntact ? 'intact' : 'damaged'}`, async () => {
     const { cluster, watch, warnings, replicate } = await start();
@@ -56,8 +56,6 @@ for (const [steps, isIntact, collisions, warningCount = 0] of [
       [watch.hasSeenDamage, watch.isClosed, cluster.watches[0].isCanceled],
       Array(3).fill(!isIntact),
     );
-    const collides = (key) => watch.mayCollide([{ key: 'd/none' }, { key: `d/${key}` }]);
-    assert.equal(['copy', 'extra', 'new'].filter(collides).join(' '), collisions);
     assert.equal(warnings.length, warningCount);
   });
 }
@@ -142,4 +140,18 @@ test('beyond the limit, a new extra key is not remembered, so its next change ne
     results.push(await watch.check());
   }
   assert.deepEqual(results, ['intact', 'suspect']);
+});
+
+test('an event is conditional on the checked revision, a later own write, or the absence of a new key', async () => {
+  const { watch, replicate } = await start();
+  await replicate('d/copy');
+  await settle();
+  watch.noteWrite([{ key: 'd/late' }], 200);
+  await replicate('d/copy');
+  await settle();
+  const limitOf = (key, version) => watch.conditional({ key, origin: { version } }).modRevisionMax;
+  assert.deepEqual(
+    [limitOf('d/copy', 2), limitOf('d/late', 0), limitOf('d/late', 1)],
+    [106, 200, 0],
+  );
 });

@@ -26,6 +26,8 @@ export class DestinationWatch {
   private readonly extraKeys: Set<number>;
   /** Every event up to this destination revision has been checked. */
   private checkedRevision: number;
+  /** The migration's last write of each key after that revision, oldest first. */
+  private readonly unchecked = new Map<string, number>();
   private isDamaged = false;
   private hasWarned = false;
   private unknownResults = 0;
@@ -70,10 +72,18 @@ export class DestinationWatch {
     return this.isDamaged;
   }
 
-  /** Whether another client may have created one of these keys. */
-  mayCollide(changes: readonly Change[]): boolean {
-    const { extraKeys } = this;
-    return extraKeys.size > 0 && changes.some(({ key }) => extraKeys.has(hashKey(key)));
+  /** Makes a source event conditional on the last revision at which its copy is known to be intact. */
+  conditional(change: Change): Change {
+    const intactAt = Math.max(this.checkedRevision, this.unchecked.get(change.key) ?? 0);
+    return { ...change, modRevisionMax: change.origin?.version === 1 ? 0 : intactAt };
+  }
+
+  /** Records a transaction of the migration, which the watch may show much later. */
+  noteWrite(changes: readonly Change[], revision: number): void {
+    for (const { key } of changes) {
+      this.unchecked.delete(key);
+      this.unchecked.set(key, revision);
+    }
   }
 
   close(): void {
@@ -98,10 +108,18 @@ export class DestinationWatch {
         const last = events.at(-1)?.kv?.modRevision;
         if (last !== undefined) store.checkpoint.forgetBefore(last);
         this.checkedRevision = Math.max(this.checkedRevision, last ?? header?.revision ?? 0);
+        this.forgetCheckedWrites();
       }
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
       warn(`cannot watch the destination (${error.message}); comparing both clusters instead`);
+    }
+  }
+
+  private forgetCheckedWrites(): void {
+    for (const [key, revision] of this.unchecked) {
+      if (revision > this.checkedRevision) return;
+      this.unchecked.delete(key);
     }
   }
 

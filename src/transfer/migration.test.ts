@@ -348,7 +348,6 @@ test('the operator learns what is deleted, restored and kept', async () => {
   it.original('b');
   it.foreign('a x=1');
   it.compact();
-  it.source.kvs[0].lease = 1n;
   const kept = 'kept 1 destination keys that migrate did not write; --delete-extra deletes them';
   assert.deepEqual(await said(it.once), [
     'resuming after source revision 102',
@@ -357,7 +356,6 @@ test('the operator learns what is deleted, restored and kept', async () => {
     'deleting 1 and overwriting 0 of 2 destination keys',
     'synchronized 1 keys at source revision 103 (1 written, 1 deleted)',
     kept,
-    '1 keys have a lease at the source; their copies expire only while migrate runs',
     'verified 1 keys at source revision 103',
   ]);
   assert.deepEqual(await said(it.run), [kept, 'resuming after source revision 103']);
@@ -492,3 +490,127 @@ for (const reason of ['noSpace', 'permissionDenied']) {
     });
   }
 }
+
+for (const [name, change, racing, outcome, copy] of [
+  ['a put', 'a=2', 'a=x', 'conflict', 'a=x b=1'],
+  ['a delete', 'a', 'a=x', 'conflict', 'a=x b=1'],
+  ['a new key', 'c=1', 'c=x', 'conflict', 'a=1 b=1 c=x'],
+  ['a put of the same value', 'a=2', 'a=2', 'done', 'a=2 b=1'],
+  ['a put of another key', 'a=2', 'x=1', 'done', 'a=2 b=1 x=1'],
+]) {
+  test(`a client's write that races with ${name} causes "${outcome}"`, async () => {
+    const copying = start();
+    await copying.once();
+    copying.original(change);
+    copying.beforeTxn(2, () => copying.foreign(racing));
+    assert.deepEqual([await copying.once(), copying.copy()], [outcome, copy]);
+
+    const following = start();
+    const { state } = await following.run();
+    following.beforeTxn(1, () => following.foreign(racing));
+    following.original(change);
+    const expected = outcome === 'done' ? 'following' : outcome;
+    assert.deepEqual([await state(), following.copy()], [expected, copy]);
+  });
+}
+
+test("the migration's own writes cause no collision while the destination's watch lags", async () => {
+  const it = start();
+  const { state } = await it.run();
+  it.destination.watches.length = 0;
+  it.messages.length = 0;
+  for (const change of ['a=2', 'a=3', 'a', 'a=4']) {
+    it.original(change);
+    await state();
+  }
+  assert.deepEqual([it.copy(), it.messages], ['a=4 b=1', []]);
+});
+
+test('a client that collides with every attempt ends the migration', async () => {
+  const it = start();
+  it.foreign('a=1');
+  it.destination.onRequest = (method, { compare }) =>
+    void (method === 'txn' && compare.length > 1 && it.foreign('a=1'));
+  assert.match(await it.once(), /keeps writing .* "d\/a"; stop that client/);
+  it.destination.onRequest = () => {};
+  assert.deepEqual([await it.once(), it.copy()], ['done', 'a=1 b=1']);
+});
+
+/** The source keys `a` and `c` share a lease, `b` has none, and `d` has its own. */
+function startLeased() {
+  const it = start();
+  const setTtl = (id, ttl) => it.source.leases.set(id, { ttl, grantedTtl: 100n });
+  setTtl(1n, 50);
+  setTtl(2n, 100);
+  for (const [key, lease] of Object.entries({ a: 1n, c: 1n, d: 2n }))
+    it.source.write(`s/${key}`, '1', lease);
+  it.source.status.raftIndex = it.source.status.raftAppliedIndex += 3;
+  const leaseOf = (key) => it.destination.kvs.find((kv) => kv.key === `d/${key}`)?.lease;
+  const ttls = () =>
+    [...'abcd'].map((key) => it.destination.leases.get(leaseOf(key))?.ttl ?? '-').join(' ');
+  return { ...it, setTtl, leaseOf, ttls };
+}
+
+for (const [name, change, ttls, written] of [
+  ['nothing has changed', () => {}, '51 - 51 100', 0],
+  ['two seconds have passed', (it) => it.setTtl(1n, 49), '51 - 51 100', 0],
+  ['the source lease is shorter', (it) => it.setTtl(1n, 47), '48 - 48 100', 2],
+  ['the source lease was renewed', (it) => it.setTtl(1n, 99), '100 - 100 100', 2],
+  ['the source lease has just ended', (it) => it.source.leases.delete(1n), '1 - 1 100', 2],
+  ['the copies have expired', (it) => it.destination.expire(it.leaseOf('a')), '51 - 51 100', 2],
+  ['a key has lost its lease', (it) => it.original('a=1'), '- - 51 100', 1],
+  ['a value has changed', (it) => it.source.write('s/c', '2', 1n), '51 - 51 100', 1],
+  ['a key has gained a lease', (it) => it.source.write('s/b', '1', 1n), '51 51 51 100', 1],
+]) {
+  test(`if ${name}, the next --once leaves the TTLs ${ttls}`, async () => {
+    const it = startLeased();
+    assert.deepEqual([await it.once(), it.ttls()], ['done', '51 - 51 100']);
+    assert.equal(it.leaseOf('a'), it.leaseOf('c'));
+    change(it);
+    it.source.status.raftIndex = ++it.source.status.raftAppliedIndex;
+    it.messages.length = 0;
+    assert.deepEqual([await it.once(), it.ttls()], ['done', ttls]);
+    assert.match(it.messages.at(-2), new RegExp(`\\(${written} written`));
+    assert.doesNotMatch(it.messages.join(), /another client/);
+  });
+}
+
+test('keys that no longer share a source lease get separate ones, even with the same TTL', async () => {
+  const it = startLeased();
+  await it.once();
+  it.setTtl(3n, 50);
+  it.source.write('s/c', '1', 3n);
+  it.source.status.raftIndex = ++it.source.status.raftAppliedIndex;
+  assert.deepEqual([await it.once(), it.ttls()], ['done', '51 - 51 100']);
+  assert.notEqual(it.leaseOf('a'), it.leaseOf('c'));
+});
+
+for (const [when, txn] of [
+  ['before its keys are written', 2],
+  ['before the verification', 3],
+]) {
+  test(`a lease that expires ${when} is reported, and leaves no key`, async () => {
+    const it = startLeased();
+    it.beforeTxn(txn, () => it.destination.expire([...it.destination.leases.keys()][0]));
+    assert.deepEqual([await it.once(), it.copy()], ['done', 'b=1 d=1']);
+    assert.match(it.messages.slice(-2).join(), /^2 leased keys have reached.*verified 2 keys/);
+  });
+}
+
+for (const change of ['a', 'a=1']) {
+  test(`a client's "${change}" on a leased copy fails the verification`, async () => {
+    const it = startLeased();
+    it.beforeTxn(3, () => it.foreign(change));
+    assert.match(await it.once(), /verification failed/);
+  });
+}
+
+test('following removes the leases of --once, and a later --once restores them', async () => {
+  const it = startLeased();
+  await it.once();
+  const { state } = await it.run();
+  assert.deepEqual([await state(), it.ttls()], ['following', '- - - -']);
+  assert.match(it.messages.join(), /3 keys have a lease.*end with a --once run/);
+  assert.doesNotMatch(it.messages.join(), /overwriting/);
+  assert.deepEqual([await it.once(), it.ttls()], ['done', '51 - 51 100']);
+});

@@ -7,11 +7,12 @@ import { assert } from '../base/assert.js';
 import { hasReason } from '../client/calls/etcd-error.js';
 import { type AnchorOptions, Anchors } from './anchor.js';
 import { type AuthorizationOptions, authorize, type Inspection } from './authorization.js';
-import type { ChangeSet } from './batch-writer.js';
-import { changeOf, isConflict, type Plan } from './comparison.js';
+import type { ChangeSet, Commit } from './batch-writer.js';
+import { changeOf, type Plan } from './comparison.js';
 import { DestinationWatch } from './destination-watch.js';
 import { defaultStateKey, isLoop } from './endpoint-checks.js';
 import { Inspector, type MigrationContext } from './inspector.js';
+import { isLeased, LeaseCopies } from './lease-copies.js';
 import {
   assertMayWriteKeys,
   assertTransition,
@@ -19,17 +20,21 @@ import {
   type Phase,
 } from './migration-state.js';
 import { Mirror } from './mirror.js';
+import { plannedChanges } from './planned-changes.js';
 import { horizonOf, isSettled, type Position } from './position.js';
 import { PositionStore } from './position-store.js';
 import { continuesMark, sampleRaft } from './raft-mark.js';
 import { Supervisor } from './supervisor.js';
-import { InvalidTransfer, Outdated, quoteKey, TransferError } from './transfer-error.js';
+import { Collision, InvalidTransfer, Outdated, quoteKey, TransferError } from './transfer-error.js';
 
 export interface MigrationOptions extends AuthorizationOptions, AnchorOptions {
   /** Empty: derived from the prefixes. */
   readonly stateKey: string;
   report(message: string): void;
 }
+
+/** Each collision costs a comparison of both clusters. */
+const COLLISIONS_IN_A_ROW_MAX = 10;
 
 export class Migration {
   readonly mirror: Mirror;
@@ -44,6 +49,11 @@ export class Migration {
   private mustCompare: boolean;
   /** The destination has caused this pass, so --delete-extra does not apply to it. */
   private isRepairing = false;
+  /** Of the current pass of `run`, from its inspection on. */
+  private watch: DestinationWatch | undefined;
+  /** Of the current pass of `once`. While `run` follows, the source's events delete expired keys. */
+  private leases: LeaseCopies | undefined;
+  private collisionsInARow = 0;
 
   constructor(given: MigrationOptions) {
     const stateKey = given.stateKey || defaultStateKey(given.prefix, given.destinationPrefix);
@@ -52,11 +62,7 @@ export class Migration {
     this.acceptsSource = options.resyncs;
     this.mustCompare = options.resyncs || options.deletesExtra;
     this.mirror = new Mirror(options, {
-      commit: async (set, pack) => {
-        assertMayWriteKeys(this.state);
-        this.checkConflicts(set);
-        return store.commit(set, pack);
-      },
+      commit: (set, pack) => this.commit(set, pack),
       mergesRevisions: true,
       isExcluded: (key) => store.isState(key),
     });
@@ -71,10 +77,12 @@ export class Migration {
   /** Copies and verifies the source's current revision. */
   once(): Promise<void> {
     return this.repeat(async (stored) => {
+      const leases = new LeaseCopies(this.context);
+      this.leases = leases;
       const isProven = await this.prove(stored);
       const inspection = await this.inspect(stored, (await this.mirror.sourceHead()).revision);
       await this.synchronize(stored, inspection, isProven);
-      await this.verify(inspection);
+      await this.verify(inspection, leases);
       return true;
     });
   }
@@ -109,12 +117,37 @@ export class Migration {
     this.state = state;
   }
 
-  /** Ends the pass before a watch event overwrites another client's value. */
-  private checkConflicts({ changes }: ChangeSet): void {
-    if (this.state.kind !== 'following') return;
-    const { watch } = this.state;
-    if (watch.hasSeenDamage) throw new Outdated();
-    if (watch.mayCollide(changes)) this.compareAgain();
+  /** Ends the pass instead of overwriting another client's value. */
+  private async commit(set: ChangeSet, pack: Parameters<Commit>[1]): Promise<void> {
+    const { state, context } = this;
+    assertMayWriteKeys(state);
+    let { changes } = set;
+    if (state.kind === 'following') {
+      if (state.watch.hasSeenDamage) throw new Outdated();
+      changes = changes.map((change) => state.watch.conditional(change));
+    }
+    try {
+      await context.store.commit({ ...set, changes }, pack);
+    } catch (error) {
+      if (error instanceof Collision) this.collide(set);
+      const isLeaseError = hasReason(error, 'leaseNotFound');
+      const remaining = isLeaseError ? await this.leases?.withoutExpired(changes) : undefined;
+      if (remaining === undefined) throw error;
+      return this.commit({ ...set, changes: remaining }, pack);
+    }
+    this.collisionsInARow = 0;
+    this.watch?.noteWrite(changes, context.store.checkpoint.modRevision);
+  }
+
+  /** The next pass refuses if the other client's value would be lost. */
+  private collide({ changes }: ChangeSet): never {
+    if (++this.collisionsInARow === COLLISIONS_IN_A_ROW_MAX) {
+      throw new TransferError(
+        `another client keeps writing destination keys that migrate must change, in the batch that starts with ${quoteKey(changes[0].key)}; stop that client, and run this command again`,
+      );
+    }
+    if (this.phase === 'following') this.compareAgain();
+    throw new Outdated();
   }
 
   private compareAgain(): never {
@@ -145,6 +178,7 @@ export class Migration {
   }
 
   private async load(): Promise<Position | undefined> {
+    await this.mirror.checkPrefixKey();
     const stored = await this.context.store.load();
     this.enter({ kind: 'comparing' });
     if (stored === undefined || !isSettled(stored)) return stored;
@@ -188,6 +222,7 @@ export class Migration {
   ): Promise<void> {
     const watch = new DestinationWatch(this.context, plan);
     const supervisor = new Supervisor(this.context, watch, sample?.mark);
+    this.watch = watch;
     try {
       await prepare();
       assert(isSettled(this.context.store.position), 'following starts from a complete copy');
@@ -202,6 +237,7 @@ export class Migration {
       }
       this.enter({ kind: 'connecting' });
       watch.close();
+      this.watch = undefined;
       await supervisor.end();
     }
   }
@@ -290,17 +326,18 @@ export class Migration {
     const { writer } = this.mirror;
     const done = { written: 0, deleted: 0 };
     this.enter({ kind: 'copying' });
-    for await (const pair of plan.isEmpty ? [] : this.inspector.pairs(revision, 0, plan)) {
-      const change = changeOf(pair, plan.deletesExtra);
-      if (change === undefined) continue;
-      // Other clients have written keys since the plan was authorized.
-      const isUnplanned = change.value === undefined && done.deleted === plan.deleted;
-      if (isUnplanned || isConflict(pair, store.checkpoint.loadedAt)) {
-        await writer.flush();
-        throw new Outdated();
+    const { leases } = this;
+    if (!plan.isEmpty || (leases !== undefined && plan.leased > 0)) {
+      const pairs = this.inspector.pairs(revision, 0, plan);
+      const plannedAt = store.checkpoint.loadedAt;
+      for await (const change of plannedChanges(pairs, { plan, plannedAt, leases })) {
+        if (change === 'unplanned') {
+          await writer.flush();
+          throw new Outdated();
+        }
+        await writer.add({ changes: [change] });
+        done[change.value === undefined ? 'deleted' : 'written']++;
       }
-      await writer.add({ changes: [change] });
-      done[change.value === undefined ? 'deleted' : 'written']++;
     }
     await writer.flush();
     const { sourceKeys, leased } = plan;
@@ -309,9 +346,9 @@ export class Migration {
     );
     if (sourceKeys === 0) warn(`the source has no keys under ${quoteKey(prefix)}`);
     this.warnOfExtra(plan);
-    if (leased > 0)
+    if (leased > 0 && leases === undefined)
       warn(
-        `${leased} keys have a lease at the source; their copies expire only while migrate runs`,
+        `${leased} keys have a lease at the source; their copies expire only while migrate runs, so end with a --once run, which copies the TTLs`,
       );
   }
 
@@ -321,16 +358,23 @@ export class Migration {
     warn(`kept ${extra} destination keys that migrate did not write; --delete-extra deletes them`);
   }
 
-  private async verify({ plan, revision }: Inspection): Promise<void> {
+  private async verify({ plan, revision }: Inspection, leases: LeaseCopies): Promise<void> {
     const { store, deletesExtra, report } = this.context;
     this.enter({ kind: 'verifying' });
+    let expired = 0;
     for await (const pair of this.inspector.pairs(revision, 0, plan)) {
-      if (changeOf(pair, deletesExtra) === undefined) continue;
+      if (isLeased(pair)) {
+        const state = await leases.stateOf(pair);
+        if (state === 'expired') expired++;
+        if (state !== 'different') continue;
+      } else if (changeOf(pair, deletesExtra) === undefined) continue;
       throw new TransferError(
         `verification failed: another client has changed ${quoteKey(pair.key)} at the destination`,
       );
     }
     await store.checkCurrent();
-    report(`verified ${plan.sourceKeys} keys at source revision ${revision}`);
+    if (expired > 0)
+      report(`${expired} leased keys have reached the end of their TTL since they were read`);
+    report(`verified ${plan.sourceKeys - expired} keys at source revision ${revision}`);
   }
 }

@@ -10,7 +10,7 @@ import { scanKeys } from './key-scan.js';
 import { discontinuityOf, mayBeForced, type RaftMark, sampleRaft } from './raft-mark.js';
 import { hasReason } from '../client/calls/etcd-error.js';
 import type { Remote } from './remote.js';
-import { TransferError } from './transfer-error.js';
+import { quoteKey, TransferError } from './transfer-error.js';
 
 export interface MirrorOptions {
   readonly source: Remote;
@@ -81,12 +81,23 @@ export class Mirror {
   /** Returns the revision that was copied. */
   async copyAll(): Promise<number> {
     await this.checkSource();
+    await this.checkPrefixKey();
     const { revision } = await this.sourceHead();
     for await (const { key, value } of this.sourceKeys(revision)) {
       await this.writer.add({ changes: [{ key, value }] });
     }
     await this.writer.flush();
     return revision;
+  }
+
+  /** Reads the current revision, so that deleting the key lets the next run pass its history. */
+  async checkPrefixKey(): Promise<void> {
+    const { source, prefix, destinationPrefix } = this.options;
+    if (prefix === '' || destinationPrefix !== '') return;
+    if ((await source.range({ key: prefix, countOnly: true })).count === 0) return;
+    throw new TransferError(
+      `cannot copy the source key ${quoteKey(prefix)}, whose name would be empty with --no-dest-prefix; delete that key, or use --dest-prefix`,
+    );
   }
 
   /** Advances `revision` past source changes outside the prefix. */
@@ -174,6 +185,8 @@ export class Mirror {
     };
     try {
       for await (const response of watch) {
+        if (response.events.some(({ kv }) => kv?.key === this.options.prefix))
+          await this.checkPrefixKey();
         for (const set of this.changeSetsOf(response)) {
           queue.push(set);
           queuedBytes += sizeOf(set.changes);
@@ -219,10 +232,8 @@ export class Mirror {
   }
 
   private rename(key: string): string | undefined {
-    const { prefix, destinationPrefix, warn } = this.options;
+    const { prefix, destinationPrefix } = this.options;
     const renamed = destinationPrefix + key.slice(prefix.length);
-    if (renamed === '')
-      warn('skipping the key that equals --prefix: its name at the destination would be empty');
     const { isExcluded } = this.policy;
     return renamed === '' || isExcluded(key) || isExcluded(renamed) ? undefined : renamed;
   }

@@ -119,7 +119,7 @@ export class PositionStore {
   private readonly write: Commit = (set, pack) =>
     this.enqueue(async () => {
       const position = advanced(this.position, set);
-      await this.checkpoint.commit(position, (state) => pack([...set.changes, ...state]));
+      await this.checkpoint.commit(position, pack, set.changes);
       const { raft, anchor } = this.position;
       this.current = { ...position, raft, anchor };
     });

@@ -13,6 +13,9 @@ export class InvalidTransfer extends TransferError {}
 /** What a pass of a migration has inspected is outdated. The next pass inspects again. */
 export class Outdated extends Error {}
 
+/** Another client has written a key of a transaction, which therefore wrote nothing. */
+export class Collision extends Outdated {}
+
 export function quoteKey(key: string): string {
   return quoteBytes(fromLatin1(key.slice(0, QUOTED_BYTES_MAX)));
 }

@@ -5,6 +5,7 @@ import { latin1, utf8 } from '../../src/base/bytes.js';
 import { Errors } from '../../src/base/errors.js';
 import { EtcdError } from '../../src/client/calls/etcd-error.js';
 import { Remote } from '../../src/transfer/remote.js';
+import { CompareResult } from '../../src/wire/gen/etcdserverpb.js';
 import { EventType, newKeyValue } from '../../src/wire/gen/mvccpb.js';
 
 export const errorOf = (reason) => new EtcdError(Errors[reason]);
@@ -80,6 +81,7 @@ export class ScriptedCluster {
 
   private readonly history = new Map();
   private events = [];
+  private nextLease = 7n;
   private readonly methods = {
     range: ({ limit = Number.POSITIVE_INFINITY, revision = 0, ...range }) => {
       if (revision > 0 && revision < this.compactRevision) throw errorOf('compacted');
@@ -88,13 +90,19 @@ export class ScriptedCluster {
         .sort((a, b) => (a.key < b.key ? -1 : 1));
       return { kvs: all.slice(0, limit), count: all.length, more: all.length > limit };
     },
-    txn: ({ compare: [{ key, modRevision }], success }) => {
-      const kvs = this.kvs.filter((it) => it.key === key);
-      if ((kvs[0]?.modRevision ?? 0) !== modRevision)
+    txn: ({ compare, success }) => {
+      const holds = ({ key, result, modRevision }) => {
+        const actual = this.kvs.find((it) => it.key === key)?.modRevision ?? 0;
+        return result === CompareResult.less ? actual < modRevision : actual === modRevision;
+      };
+      const kvs = this.kvs.filter((it) => it.key === compare[0].key);
+      if (!compare.every(holds))
         return { succeeded: false, responses: [{ responseRange: { kvs } }] };
+      if (success.some(({ requestPut: put }) => put?.lease && !this.leases.has(put.lease)))
+        throw errorOf('leaseNotFound');
       this.commit(
         success.map(({ requestPut: put, requestDeleteRange: removal }) =>
-          put ? [put.key, latin1(put.value)] : [removal.key],
+          put ? [put.key, latin1(put.value), put.lease] : [removal.key],
         ),
       );
       return { succeeded: true, responses: [] };
@@ -103,7 +111,7 @@ export class ScriptedCluster {
     memberList: () => ({ members: this.members }),
     leaseLeases: () => ({ leases: [...this.leases.keys()].map((id) => ({ id })) }),
     leaseTimeToLive: ({ id }) => this.leases.get(id) ?? { ttl: -1, grantedTtl: 0n },
-    leaseGrant: ({ id = 7n, ttl }) => {
+    leaseGrant: ({ ttl, id = this.nextLease++ }) => {
       if (this.leases.has(id)) throw errorOf('leaseExist');
       this.leases.set(id, { ttl, grantedTtl: BigInt(ttl) });
       return { id };
@@ -116,8 +124,15 @@ export class ScriptedCluster {
   readonly remote = this.connect();
 
   /** Puts a key, or deletes it without a value, in a new revision. */
-  write(key, value) {
-    this.commit([[key, value]]);
+  write(key, value, lease = 0n) {
+    this.commit([[key, value, lease]]);
+  }
+
+  /** Ends a lease, and deletes its keys. */
+  expire(id) {
+    this.leases.delete(id);
+    const keys = this.kvs.filter(({ lease }) => lease === id);
+    if (keys.length > 0) this.commit(keys.map(({ key }) => [key]));
   }
 
   /** Returns to the keys of the previous revision. */
@@ -138,13 +153,13 @@ export class ScriptedCluster {
   private commit(changes) {
     this.history.set(this.header.revision, this.kvs);
     const revision = ++this.header.revision;
-    const events = changes.map(([key, value]) => {
+    const events = changes.map(([key, value, lease]) => {
       const { createRevision = revision, version = 0 } =
         this.kvs.find((it) => it.key === key) ?? {};
       this.kvs = this.kvs.filter((it) => it.key !== key);
       if (value === undefined)
         return { type: EventType.delete, kv: kv(key, 0, revision, { version: 0 }) };
-      this.kvs.push(kv(key, createRevision, revision, { value, version: version + 1 }));
+      this.kvs.push(kv(key, createRevision, revision, { value, version: version + 1, lease }));
       return { type: EventType.put, kv: this.kvs.at(-1) };
     });
     this.events.push(...events);

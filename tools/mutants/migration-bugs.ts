@@ -42,4 +42,17 @@ export const MIGRATION_BUGS: readonly Bug[] = [
     ],
     says: /^migrate reports lag 0/,
   },
+  {
+    name: "migration: only the destination's watch protects another client's write",
+    mistake: 'the watch is assumed to report a write before migrate sends its next transaction',
+    simulation: 'migration',
+    edits: [
+      {
+        file: 'src/transfer/checkpoint.ts',
+        find: 'modRevision }), ...compare],',
+        replace: 'modRevision })],',
+      },
+    ],
+    says: /^migrate (reverted|has not stopped)/,
+  },
 ];

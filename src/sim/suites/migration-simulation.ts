@@ -2,7 +2,9 @@
 //
 // - after compactions, elections, restarts and a restored destination, migrate converges by itself;
 // - after another client deletes copies, migrate restores them, and reports no lag of 0 before that;
-// - after another client writes to a copy, migrate keeps that value and stops until --resync;
+// - after another client writes to a copy, even while the source changes that key, migrate keeps
+//   that value and stops until --resync;
+// - the copy that --once makes of a leased key expires with its original;
 // - after the source loses history, migrate keeps every value that only the destination still has,
 //   a refusal writes nothing, and --resync with the reported number of deletions converges.
 //
@@ -86,8 +88,19 @@ class MigrationSimulation {
       if (cluster.leasesAtSource && prng.chance(1, 3)) await this.replaceAllKeys();
     }
     this.stop();
+    await this.copyLeasedKey();
+  }
+
+  private async copyLeasedKey(): Promise<void> {
+    const { cluster, prng, source, destination } = this;
+    const ttlSeconds = prng.between(3, 6);
+    await source.retry((limit) => source.client.kv.put('a/leased', '', { ...limit, ttlSeconds }));
     const once = await this.exitOf({ once: true });
     if (once !== undefined) violation(`migrate --once failed after convergence: ${once}`);
+    await cluster.sleep((ttlSeconds + 1) * 1000);
+    await this.waitFor('has made a leased key permanent', async () => {
+      return (await destination.range({ key: 'b/leased' })).count === 0;
+    });
   }
 
   private async ordinaryFaults(count: number): Promise<void> {
@@ -142,6 +155,8 @@ class MigrationSimulation {
     await source.retry((limit) => source.client.kv.put(`a/${key}`, key, limit));
     await this.converge();
     if (prng.chance(1, 2)) this.stop();
+    else if (prng.chance(2, 3))
+      await source.retry((limit) => source.client.kv.put(`a/${key}`, `${key} again`, limit));
     await destination.retry((limit) => destination.client.kv.put(`b/${key}`, 'newer', limit));
     this.faults++;
     if (prng.chance(1, 3)) await this.compact(destination);
