@@ -1,7 +1,8 @@
 // Validates and normalizes the arguments of the public API, before anything is sent.
 //
 // An argument with one evident meaning is converted, such as the '30' of an environment variable.
-// Anything else is a TypeError. An unknown option only warns, because programs share option objects.
+// Anything else is a TypeError. An unknown option only warns, because programs share option objects,
+// unless it is a misnamed one without which the call would have another result.
 
 import { utf8 } from '../../base/bytes.js';
 import { warnOnce } from '../../host/warnings.js';
@@ -157,7 +158,7 @@ export function checkOptions<Options>(
   }
   for (const key in options) {
     if (!Object.hasOwn(checks, key) && options[key] !== undefined) {
-      warnUnknown(name, key, Object.keys(checks));
+      warnUnknown(name, key, Object.keys(checks), options[key] ? checked : undefined);
     }
   }
   return checked as Options;
@@ -180,12 +181,25 @@ const SYNONYMS: Readonly<Record<string, RegExp>> = {
   keyPem: /^private/,
 };
 
-export function warnUnknown(name: string, key: string, known: readonly string[]): void {
+/** Without these, a key never expires, a call reaches another cluster or revision, or it lacks TLS. */
+const ESSENTIAL = /^(ttlSeconds|lease|endpoints|tls|caPem|isLearner|revision|fromRevision)$/;
+
+/** With `accepted`, the known options that were given, it throws if `key` stands for an essential one. */
+export function warnUnknown(
+  name: string,
+  key: string,
+  known: readonly string[],
+  accepted?: object,
+): void {
   const given = fold(key);
   const meant =
     known.find((each) => SYNONYMS[each]?.test(given)) ??
     known.find((each) => fold(each).startsWith(given) || given.startsWith(fold(each)));
   const advice = meant === undefined ? `the known ones are: ${known.join(', ')}` : `use "${meant}"`;
+  if (accepted && meant && ESSENTIAL.test(meant) && !(meant in accepted))
+    throw new TypeError(
+      `etcdclient: ${name} has the unknown property ${JSON.stringify(key)}; ${advice}`,
+    );
   warnOnce(
     `etcdclient: ignoring the unknown property ${JSON.stringify(key)} of ${name}; ${advice}`,
   );

@@ -309,9 +309,9 @@ test('an unknown option warns once and names the right one', async (t) => {
   const client = await newClient(t);
   const { mock } = t.mock.method(process, 'emitWarning', () => undefined);
   for (let i = 0; i < 2; i++) {
-    await client.kv.put('a', '1', { ttl: 1, prevKv: true });
-    new Client({ hosts: 'a:1', auth: {}, tls: { ca: '' } }).close();
-    client.watch('a', { startRevision: 1 }).cancel();
+    await client.kv.put('a', '1', { ttl: 0, prevKv: true });
+    new Client({ hosts: 'a:1', endpoints: 'a:1', auth: {}, tls: { ca: '' } }).close();
+    client.watch('a', { startRevision: 0 }).cancel();
   }
   const advice = mock.calls.map((call) =>
     call.arguments[0].match(/"\w+"/g).join(' ').replaceAll('"', ''),
@@ -324,6 +324,19 @@ test('an unknown option warns once and names the right one', async (t) => {
     'auth account',
     'startRevision fromRevision',
   ]);
+});
+
+test('a misnamed option that would change the result is refused', async (t) => {
+  const client = await newClient(t);
+  const refusal = (meant) => ({ name: 'TypeError', message: new RegExp(`use "${meant}"`) });
+  await assert.rejects(client.kv.put('a', '1', { ttl: 60 }), refusal('ttlSeconds'));
+  await assert.rejects(client.kv.put('a', '1', { leaseId: 7n }), refusal('lease'));
+  await assert.rejects(client.kv.get('a', { rev: 1 }), refusal('revision'));
+  assert.throws(() => client.watch('a', { startRevision: 1 }), refusal('fromRevision'));
+  assert.throws(() => new Client({ hosts: 'a:1' }), refusal('endpoints'));
+  assert.throws(() => new Client({ credentials: {} }), refusal('tls'));
+  assert.equal(await client.kv.count('a'), 0);
+  await client.kv.put('a', '1', { ttlSeconds: 60 });
 });
 
 test('results are readable in JSON and in the console', async (t) => {
