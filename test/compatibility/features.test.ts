@@ -16,6 +16,7 @@ import {
   MIGRATED_PREFIXES,
   RELEASES,
   SCRAM,
+  subscribe,
   TENANT_USERS,
   tenantsOf,
   unpack,
@@ -160,8 +161,11 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
     const topic = (verb, ...args) => etcdctl(member, 'topic', verb, 'orders', ...args);
     assert.equal(topic('info'), recorded.topics);
     assert.equal(topic('publish', 'fifth'), '5\n');
-    assert.equal(topic('subscribe', '--name=billing', '--count=2'), '4 配置\n5 fifth\n');
-    assert.throws(() => topic('subscribe', '--name=slow', '--count=1'), /message 2 was deleted/);
+    assert.equal(subscribe(member, 'orders', '--name=billing', '--count=2'), '4 配置\n5 fifth\n');
+    assert.throws(
+      () => subscribe(member, 'orders', '--name=slow', '--count=1'),
+      /message 2 was deleted/,
+    );
     await member.kill9();
   });
 

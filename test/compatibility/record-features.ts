@@ -11,6 +11,7 @@ import {
   TENANT_USERS,
   tenantsOf,
   v2KeysOf,
+  subscribe,
 } from '../harness/stored-data.js';
 import { until } from '../harness/eventually.js';
 
@@ -188,13 +189,11 @@ async function recordV2(recording) {
 
 async function recordTopics(recording) {
   const member = await recording.start('topics');
-  return member.run(
-    ...['first', 'second', 'third', '配置'].map((text) => `topic publish orders ${text}`),
-    'topic subscribe orders --name=billing --from=oldest --count=3',
-    'topic subscribe orders --name=slow --from=oldest --count=1',
-    'topic retain orders 2',
-    'topic info orders',
-  );
+  for (const text of ['first', 'second', 'third', '配置'])
+    member.run(`topic publish orders ${text}`);
+  subscribe(member, 'orders', '--name=billing', '--from=oldest', '--count=3');
+  subscribe(member, 'orders', '--name=slow', '--from=oldest', '--count=1');
+  return member.run('topic retain orders 2', 'topic info orders');
 }
 
 /** Timeline 1 is released, 2 is superseded by 3, and 3 is replaced by 4, whose clock jumps. */

@@ -8,6 +8,9 @@ import {
   statSync,
   truncateSync,
   writeFileSync,
+  closeSync,
+  openSync,
+  rmSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -56,6 +59,28 @@ export function etcdctl(member, ...args) {
     encoding: 'utf8',
     stdio: 'pipe',
   });
+}
+
+/** A named subscriber refuses a pipe, so this one writes to a file beside the data directory. */
+export function subscribe(member, ...args) {
+  const path = `${member.dataDir}.messages`;
+  const output = openSync(path, 'w');
+  const words = [
+    'topic',
+    'subscribe',
+    `--endpoints=${member.clientUrl}`,
+    '--command-timeout=60s',
+    ...args,
+  ];
+  try {
+    execFileSync(join(member.root ?? ROOT, 'bin', 'etcdctl'), words, {
+      stdio: ['ignore', output, 'pipe'],
+    });
+    return readFileSync(path, 'utf8');
+  } finally {
+    closeSync(output);
+    rmSync(path);
+  }
 }
 
 /** Keys, values, revisions and leases. Lease IDs exceed 2^53, so the result stays JSON text. */

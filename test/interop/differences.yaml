@@ -174,7 +174,7 @@ C10:
   ours: retries
   reason: An election should not stop a mirror
 C11:
-  request: a failed connection, a timeout, a mistyped flag or variable, `auth enable` without a root user, an empty `--lease`, a piped password that is cut at its first word, an unsupported `-w`
+  request: a failed connection, a timeout, a mistyped flag or variable, `auth enable` without a root user, an empty `--lease`, an unsupported `-w`
   theirs: the error, if any; for a connection, also the client library's log
   ours: the same error, and a line that starts with `Hint:`
   reason: The hint names the cause and what to type
@@ -184,9 +184,9 @@ C12:
   ours: accepted
   reason: The added commands take both spellings, too
 C13:
-  request: '`put` or `get` with more than two arguments'
+  request: 'more arguments than a command uses, as in `put`, `get`, `watch` or `defrag`; more input than `txn` or a piped password uses'
   theirs: ignores the rest
-  ours: the same, with a warning on stderr
+  ours: an error, and nothing is written
   reason: An unquoted value loses its other words
 C14:
   request: a password prompt

@@ -36,6 +36,8 @@ export interface CommandRow<Call> {
   readonly commands?: readonly CommandRow<Call>[];
   /** How many operands it must have; commands without it judge that themselves. */
   readonly operandCount?: number;
+  /** How many operands it uses at most, and what to do about more. */
+  readonly operandLimit?: { readonly count: number; readonly advice: string };
   /** An argument such as `-5` is an operand, not a flag. */
   readonly takesNegativeNumbers?: boolean;
   /** The only words that may be its operands. */
@@ -43,6 +45,9 @@ export interface CommandRow<Call> {
   /** Absent: the command only groups others. */
   readonly load?: () => Promise<(call: Call) => Promise<void>>;
 }
+
+export const NO_OPERANDS = { count: 0, advice: 'give it only flags' };
+export const ONLY_ENDPOINTS = { count: 0, advice: 'name the members with --endpoints' };
 
 /** Where only the words of a row matter. */
 export type AnyRow = CommandRow<never>;

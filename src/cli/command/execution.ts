@@ -15,6 +15,7 @@ import { helpText, usageText } from './help-text.js';
 import { Output, type Outputs } from './output.js';
 import { strayWarning } from './stray-characters.js';
 import { commandHint, flagHint } from './suggestions.js';
+import { refuseSurplus } from './surplus.js';
 
 const PATH_OR_NAME = /(dir|file|cert|key|name|namespace|prefix|token|user|cluster|srv)$/;
 
@@ -107,16 +108,18 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
     if (warning !== undefined) outputs.errors.line(`Warning: ${warning}`);
   }
   outputs.errors.flush();
+  const names = path.map((row) => row.name);
   const call = program.callOf({
     root,
     command: commandOf(path),
-    names: path.map((row) => row.name),
+    names,
     globalFlags: path.slice(0, -1).flatMap((row) => row.sharedFlags ?? []),
     operands: parsed.operands,
     args,
     flags: new FlagValues(rows, parsed.given),
   });
   try {
+    refuseSurplus({ ...commandOf(path), name: names.slice(1).join(' ') }, parsed.operands, args);
     await (await load())(call);
     return ExitCode.success;
   } catch (error) {

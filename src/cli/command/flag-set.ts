@@ -1,6 +1,6 @@
 // Flags in the manner of GNU, as Go's pflag reads them: `--name value`, `--name=value`, `-n value`,
 // `-nvalue`, `-n=value`, letters joined; mixed with operands; `--` ends them. A boolean takes a
-// value only behind `=`. The last of repeated flags wins, lists go on.
+// value only behind `=`. The last of repeated flags wins, except for SINGLE_VALUES; lists go on.
 //
 // Complaints are Go's words: people search for them. Source: spf13/pflag flag.go.
 
@@ -15,6 +15,11 @@ const HELP_FLAG = 'help';
 const SYNONYMS = new Map([
   ['rev', 'revision'],
   ['revision', 'rev'],
+]);
+/** These look like lists, and a command would silently drop all values but the last. */
+const SINGLE_VALUES = new Map([
+  ['prefix', 'run the command once for each prefix'],
+  ['peer-urls', 'give it once, with commas between the URLs'],
 ]);
 /** Integers of flags are Go's int64. */
 const INT64_END = 2n ** 63n;
@@ -171,6 +176,9 @@ class FlagReader {
       return `invalid argument ${quote(value)} for ${quote(name)} flag: ${complaint}`;
     }
     if (row.name === HELP_FLAG) this.help = parseBoolean(value);
+    const advice = row.type === 'string' ? SINGLE_VALUES.get(row.name) : undefined;
+    if (advice !== undefined && (this.given.get(row.name) ?? value) !== value)
+      return `flag --${row.name} has several values; ${advice}`;
     const before = row.type === 'strings' ? this.given.get(row.name) : undefined;
     this.given.set(row.name, before === undefined ? value : `${before},${value}`);
     return undefined;

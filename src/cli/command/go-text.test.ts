@@ -57,7 +57,7 @@ test('words of a line, and comparisons', () => {
   assert.deepEqual(wordsOf(`put k "a \\x00\\"" 'b "' c"d`), ['put', 'k', 'a \0"', 'b "', 'c"d']);
   const lease = parseComparison('lease("k") != "7f"');
   assert.equal(lease.lease, 127n);
-  assert.equal(parseComparison('val("\\xff")  >  "\\xfe" more').key, '\xff');
+  assert.equal(parseComparison('val("\\xff")  >  "\\xfe" # more').key, '\xff');
   assert.throws(() => parseComparison('mod("k") == "1"'), /unknown operator ==/);
   assert.throws(() => parseComparison('mod("k")>"1"'), /; got mod\("k"\) {2}""$/);
 });

@@ -1,9 +1,14 @@
 // The standard input: whole for values, line by line for transactions and interactive watches.
 
-import { concatBytes } from '../../base/bytes.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { concatBytes, fromUtf8 } from '../../base/bytes.js';
 import { bytesOf, losslessText } from '../command/go-text.js';
 
 const NEWLINE = 10;
+/** A program may keep the input open until it has read the result, so its end cannot be awaited. */
+const PAUSE_MS_MAX = 3000;
+/** `yes` never ends. */
+const REMAINING_BYTES_MAX = 65_536;
 
 export class Input {
   private readonly open: () => AsyncIterable<Uint8Array>;
@@ -35,6 +40,22 @@ export class Input {
       if (next.done === true) return;
       yield next.value;
     }
+  }
+
+  /**
+   * The other lines that are not blank, trimmed, up to the end of the input or a long pause. It does
+   * not wait for a terminal. No read may follow.
+   */
+  async remainingLines(): Promise<string[]> {
+    let bytes = this.held;
+    while (!process.stdin.isTTY && bytes.length < REMAINING_BYTES_MAX) {
+      const next = await Promise.race([this.source.next(), sleep(PAUSE_MS_MAX)]);
+      if (next === undefined || next.done === true) break;
+      bytes = concatBytes([bytes, next.value]);
+    }
+    const lines = fromUtf8(bytes).split('\n');
+    if (bytes.length >= REMAINING_BYTES_MAX && lines.length > 1) lines.pop();
+    return lines.map((line) => line.trim()).filter((line) => line !== '');
   }
 
   /** The next byte, for keys as they are typed; undefined: there is no more. */

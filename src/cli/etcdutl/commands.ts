@@ -1,6 +1,6 @@
 // The tree of etcdutl's commands and the flags that all of them take, in etcd's order.
 
-import type { CommandRow } from '../command/command-row.js';
+import { type CommandRow, NO_OPERANDS } from '../command/command-row.js';
 import { flag } from '../command/flag-row.js';
 import { BACKUP_LIST, BACKUP_RELEASE, BACKUP_RESTORE, BACKUP_VERIFY } from './backup-rows.js';
 import type { Call } from './call.js';
@@ -11,6 +11,7 @@ import { LOCK_TIMEOUT, RESTORE, STATUS } from './snapshot-rows.js';
 
 const DEFRAG: CommandRow<Call> = {
   name: 'defrag',
+  operandLimit: { count: 0, advice: 'name one data directory, with --data-dir' },
   summary: 'Defragments the storage of the etcd',
   flags: [
     flag('data-dir', 'string', 'Required. Defragments a data directory not in use by etcd.', {
@@ -71,6 +72,7 @@ const HASHKV: CommandRow<Call> = {
 
 const MIGRATE: CommandRow<Call> = {
   name: 'migrate',
+  operandLimit: { count: 0, advice: 'name one data directory, with --data-dir' },
   summary:
     'Migrates schema of etcd data dir files to make them compatible with different etcd version',
   flags: [
@@ -130,6 +132,7 @@ export const ROOT: CommandRow<Call> = {
     HASHKV,
     {
       name: 'version',
+      operandLimit: NO_OPERANDS,
       summary: 'Prints the version of etcdutl',
       load: async () => (await import('./information.js')).version,
     },

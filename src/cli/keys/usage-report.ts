@@ -6,7 +6,7 @@ import { printableJson } from '../../base/unprintable.js';
 import { type UsageQuery, type UsageSummary, usageQueryError } from '../../base/usage-tally.js';
 import { bytesField } from '../../client/admin/export-lines.js';
 import type { PrefixUsage } from '../../wire/gen/etcdts.js';
-import { badArguments } from '../command/failure.js';
+import { badArguments, ExitCode, Failure } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 import type { KeyCall } from './key-call.js';
 import { textOf } from './key-text.js';
@@ -30,6 +30,10 @@ export function usageQueryOf(
 }
 
 export function printUsage(call: KeyCall, report: Report): void {
+  if (report.incomplete) {
+    const message = 'too many directories to compare; lower --depth or give a longer prefix';
+    throw new Failure(ExitCode.error, message);
+  }
   if (call.flags.text('write-out') === 'json') call.out.line(printableJson(jsonOf(report)));
   else printTable(call, report);
 }
@@ -72,7 +76,5 @@ function printTable(call: KeyCall, report: Report): void {
     row([sizeText(liveBytes)], textOf(call, fromLatin1(key)));
   }
   call.out.flush();
-  if (report.incomplete) {
-    call.warn('Warning: too many directories to compare; lower --depth or give a longer prefix');
-  } else if (report.more) call.warn('Smaller directories are omitted; raise --limit to see them');
+  if (report.more) call.warn('Smaller directories are omitted; raise --limit to see them');
 }

@@ -40,7 +40,7 @@ for (const kind of ['simple', 'jwt']) {
     assert.deepEqual((await auth.userList()).users, []);
     await apply(USERS, '--yes', 0);
     const unchecked = await apply(USERS, '--yes', 0);
-    assert.equal(unchecked.stdout, 'no changes\n');
+    assert.match(unchecked.stdout, /^user passwd \w+\nuser passwd \w+\napplied 2 changes\n$/);
     assert.match(unchecked.stderr, /passwords cannot be compared .* "root", "ci"/);
     assert.equal((await auth.authStatus()).enabled, false);
     await auth.authEnable();
@@ -162,15 +162,14 @@ test('following the advice gives a password to a user that was created without o
   await auth.authenticate({ name: 'u', password: 'pw' });
 });
 
-test('while authentication is disabled, the advice sets the password of an ordinary user', async (t) => {
+test('while authentication is disabled, the password of an existing user is set', async (t) => {
   const { ctl, auth } = await startApply(t);
   const path = join(temporaryFolder(t, 'access'), 'password');
   writeFileSync(path, 'new');
   await auth.userAdd({ name: 'root', password: 'old' });
   const run = ctl('auth apply - --yes', `users: {root: {roles: [root], password-file: "${path}"}}`);
   await run.output();
-  assert.match(run.stderr, /stay as they are; to change one now, run "etcdctl user passwd"/);
-  await ctl('user passwd root --interactive=false', 'new\n').output();
+  assert.match(run.stderr, /are set on every run/);
   await auth.authEnable();
   await auth.authenticate({ name: 'root', password: 'new' });
 });

@@ -174,7 +174,6 @@ test('input keeps its bytes, and incomplete input is explained', async (t) => {
   }
   assert.match(run('txn', '\nput a b\n'), /ended in the success requests.*blank line/);
   assert.match(run('txn', '\nput a b\n\n'), /the last blank line is missing/);
-  assert.match(run('txn', '\n\n\nput a b'), /Warning: ignoring the txn input after the third/);
   assert.equal(run('txn', '\n\n\n \r\n\n'), 'SUCCESS\n');
   assert.match(run('txn', '\xff\xfe\n\0'), /is UTF-16/);
   assert.match(run(`get k --cacert='"ca.pem"'`), /--cacert includes literal quotes/);

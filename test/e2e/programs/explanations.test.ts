@@ -32,14 +32,6 @@ const etcdctlOn = (endpoint: string, cwd?: string) => (line: string) =>
     env: { PATH: process.env.PATH, ETCDCTL_ENDPOINTS: endpoint },
   });
 
-test('put and get warn of the arguments that they ignore', async (t) => {
-  const etcdctl = etcdctlOn((await startServer(t)).clientUrl);
-  assert.match((await etcdctl('put k Hello watch')).stderr, /^Warning: put ignores 1 .*quote/);
-  const { stdout, stderr } = await etcdctl('get k l m n');
-  assert.equal(stdout, 'k\nHello\n');
-  assert.match(stderr, /^Warning: get ignores 2 arguments/);
-});
-
 test('bash completion joins the words that bash splits at ":" and "="', async () => {
   const { stdout: script } = await run(ETCDCTL, ['completion', 'bash']);
   for (const [line, words, expected] of [

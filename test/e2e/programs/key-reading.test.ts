@@ -173,7 +173,7 @@ test('reading keys from a shell', async (t) => {
   });
 
   await t.test(
-    'a data directory is read unchanged, and a lagging database is reported',
+    'a data directory is read unchanged, and a lagging database is refused',
     async () => {
       await assertFails(`ls ${dataDir} --timeout 1ms`, /for a running member, use etcdctl ls/);
       await client.kv.put('late', 'write');
@@ -185,9 +185,12 @@ test('reading keys from a shell', async (t) => {
         [dataDir, crashed].map((path) => run('etcdutl', `ls ${path}`)),
       );
       assert.deepEqual(clean, { status: 0, stdout: '/large/\n/registry/\nlate\n', stderr: '' });
-      assert.equal(lagging.stdout, '/large/\n/registry/\n');
+      assert.deepEqual([lagging.status, lagging.stdout], [1, '']);
       assert.match(lagging.stderr, /lacks the newest writes \(1\), which are only in the WAL/);
       assert.equal(imageOf(folder), image);
+      const salvaged = join(folder, 'salvaged.db');
+      await run('etcdutl', `salvage --data-dir ${crashed} ${salvaged}`);
+      assert.deepEqual(await run('etcdutl', `ls ${salvaged}`), clean);
       rmSync(join(crashed, 'member/wal'), { recursive: true });
       const { stderr } = await run('etcdutl', `du ${join(crashed, 'member/snap/db')}`);
       assert.match(stderr, /may lack the newest writes/);

@@ -44,10 +44,9 @@ export interface Reading {
   readonly newPasswords: ReadonlySet<string>;
 }
 
-/** `checkPasswords` runs only while authentication is enabled, because it needs logins. */
 export async function readCluster(
   connection: Connection,
-  checkPasswords?: (cluster: ClusterAccess) => Promise<Set<string>>,
+  checkPasswords?: (cluster: ClusterAccess, isAuthEnabled: boolean) => Promise<Set<string>>,
 ): Promise<Reading> {
   const { rpc, limit } = connection;
   for (let attempt = 0; attempt < READ_ATTEMPTS_MAX; attempt++) {
@@ -55,7 +54,7 @@ export async function readCluster(
     const records = await readRecords(connection, EVERY_NAME);
     if (records === undefined) continue;
     const cluster = clusterAccessOf(records.roles, records.users);
-    const newPasswords = (enabled && (await checkPasswords?.(cluster))) || new Set<string>();
+    const newPasswords = (await checkPasswords?.(cluster, enabled)) ?? new Set<string>();
     if ((await rpc.auth.authStatus({}, limit)).authRevision === authRevision)
       return { cluster, authRevision, isAuthEnabled: enabled, newPasswords };
   }

@@ -7,6 +7,10 @@ import { bytesOf, unquote } from '../../command/go-text.js';
 const WORD = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\t\n\f\r ][^\t\n\f\r ]*[^'"\t\n\f\r ]?/g;
 
 export function wordsOf(line: string): string[] {
+  if (/['"]/.test(line.replace(WORD, ''))) {
+    const message = `a quote is not closed; close it on the same line, and write a line break as \\n`;
+    throw new Failure(ExitCode.invalidInput, message);
+  }
   return (line.match(WORD) ?? []).map((word) => {
     if (word.startsWith("'")) return bytesOf(word.slice(1, -1));
     if (!word.startsWith('"')) return bytesOf(word);

@@ -16,7 +16,6 @@ import type { KeyCall } from '../../keys/key-call.js';
 import { requireFormat } from '../../keys/key-text.js';
 import { listedPrefixOf, printListing } from '../../keys/listing.js';
 import { checkGetFormat, rangeRequestOf } from '../../keys/range-request.js';
-import { warnOfSurplus } from '../../keys/surplus.js';
 import { printUsage, usageQueryOf } from '../../keys/usage-report.js';
 import { loadPrinter } from '../../printers/formats.js';
 import type { Call } from '../call.js';
@@ -35,9 +34,10 @@ export async function get(given: Call): Promise<void> {
   const { flags, out, errors } = call;
   if (call.keys.length === 0)
     throw badArguments('get needs a snapshot or a data directory, and then a key');
+  if (call.keys.length > 2)
+    throw badArguments('get takes one key, or the start and the end of one range');
   const request = rangeRequestOf(call.keys, flags);
   if (request.key === '') throw badArguments('the key is empty; to get all keys, add --prefix');
-  warnOfSurplus(call, 'get', call.keys);
   const printer = await loadPrinter(flags.text('write-out'), 'get');
   checkGetFormat(flags);
   const shown = { valuesOnly: flags.boolean('print-value-only'), keysOnly: request.keysOnly };

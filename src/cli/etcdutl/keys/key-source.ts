@@ -19,7 +19,7 @@ import type { Call } from '../call.js';
 import { assertExists, diskWords, newHost, openForReading } from '../database-file.js';
 import { openIfPacked } from '../packed/packed-snapshot.js';
 import { WatchedFile } from '../watched-file.js';
-import { lagWarning } from './wal-lag.js';
+import { checkLag } from './wal-lag.js';
 
 const DATABASE_IN_DATA_DIR = join('member', 'snap', 'db');
 /** In a data directory, its `member` and its `snap`. */
@@ -92,7 +92,7 @@ async function read(call: KeyCall, source: Source, use: Use): Promise<void> {
     const mismatch = await withProgress('checking', file, async (watched) =>
       checksumComplaint(watched, host.crypto),
     );
-    const lag = paths && lagWarning(host.disk, paths.walDir, opened.backend.consistentIndex());
+    const lag = paths && checkLag(host.disk, paths.walDir, opened.backend.consistentIndex());
     if (lag !== undefined) call.warn(`Warning: ${lag}`);
     await use(reader);
     if (mismatch !== undefined)

@@ -6,13 +6,13 @@ import { type Disk, DiskError } from '../../../host/host.js';
 import { operationsOf, requestOf } from '../../../restore/salvage/logged-requests.js';
 import { replayWal } from '../../../storage/wal/wal-replay.js';
 import type { Entry } from '../../../wire/gen/raftpb.js';
+import { ExitCode, Failure } from '../../command/failure.js';
 import { diskWords } from '../database-file.js';
 
-const ADVICE =
-  'to include them, start a member on the directory, or on a copy made by etcdutl salvage';
+const ADVICE = 'run "etcdutl salvage --data-dir DIR FILE", and read that file';
 
-/** Returns undefined if the database has every write in the WAL. */
-export function lagWarning(disk: Disk, walDir: string, appliedIndex: number): string | undefined {
+/** Fails if the database lacks writes. Returns a warning if the WAL cannot show whether it does. */
+export function checkLag(disk: Disk, walDir: string, appliedIndex: number): string | undefined {
   try {
     return disk.stat(walDir) === undefined
       ? unknownLag(`${walDir} does not exist`)
@@ -33,9 +33,17 @@ function compare(disk: Disk, directory: string, appliedIndex: number): string | 
   const replay = replayWal(disk, { directory, logger: silentLogger, entriesBytesMax: 0, onEntry });
   if (replay.kind === 'wal-error') return unknownLag(replay.message);
   if (replay.snapshot.index > appliedIndex)
-    return `the database is at index ${appliedIndex} and lacks the writes up to the member's snapshot at index ${replay.snapshot.index}; ${ADVICE}`;
+    throw lagging(
+      `the database is at index ${appliedIndex} and lacks the writes up to the member's snapshot at index ${replay.snapshot.index}`,
+    );
   if (writes.length === 0) return undefined;
-  return `this output lacks the newest writes (${writes.length}), which are only in the WAL; ${ADVICE}`;
+  throw lagging(
+    `the database lacks the newest writes (${writes.length}), which are only in the WAL`,
+  );
+}
+
+function lagging(problem: string): Failure {
+  return new Failure(ExitCode.error, `${problem}; ${ADVICE}`);
 }
 
 function mayChangeKeys(entry: Entry): boolean {

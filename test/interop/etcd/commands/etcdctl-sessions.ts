@@ -37,7 +37,7 @@ const watches: Command[] = [
     run(`watch w --prefix --rev=2 ${flags}`.trim(), { until: LAST, ...KILLED }),
   ),
   run('watch w1 w3 --rev=2', { until: /DELETE\nw1\n\n$/, ...KILLED }),
-  run('watch w1 w2 w3 --rev=2', { until: /DELETE\nw1\n\n$/, ...KILLED }),
+  run('watch w1 w2 w3 --rev=2', { until: /DELETE\nw1\n\n$/, ...KILLED, differs: 'C13' }),
   run('watch --rev=2', { env: { ETCDCTL_WATCH_KEY: 'x' }, until: /é\n$/, ...KILLED }),
   withProgram('watch x --rev=2', ['sh', '-c', 'env | grep ETCD_WATCH | sort'], {
     until: /ETCD_WATCH_VALUE=.*\n$/,
@@ -107,7 +107,7 @@ const ROOT_USER = '--user=root:secret';
 export const ACCESS: readonly Command[] = [
   run('user add root:secret'),
   run('user add reader', { input: 'pw\npw\n' }),
-  run('user add typed --interactive=false', { input: 'word more\n' }),
+  run('user add typed --interactive=false', { input: 'word\n' }),
   run('user add nobody --no-password'),
   run('user add reader:x', { status: 1 }),
   run('user passwd typed', { input: 'new\nnew\n' }),

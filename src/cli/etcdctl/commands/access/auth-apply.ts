@@ -56,8 +56,10 @@ async function prepare(call: Invocation, path: string): Promise<Run> {
   const file = await readAccessFile(path, call.surroundings);
   const passwords = await readPasswords(file, path, call.surroundings);
   const connection = { rpc: (await call.connect(undefined)).rpc, limit: call.limit };
-  const reading = await readCluster(connection, (cluster) =>
-    findNewPasswords(connection, { cluster, file }, passwords),
+  const reading = await readCluster(connection, async (cluster, isAuthEnabled) =>
+    isAuthEnabled
+      ? findNewPasswords(connection, { cluster, file }, passwords)
+      : new Set([...passwords.keys()].filter((name) => cluster.users.has(name))),
   );
   const prunes = call.flags.boolean('prune');
   const input = { ...reading, file, prunes, caller: callerOf(call, reading) };
@@ -96,9 +98,9 @@ function disabledAuthWarnings({ cluster, file }: PlanInput): string[] {
   if (unchecked.length > 0) {
     // Only a login shows whether a user has a password, so nothing here justifies a deletion.
     const advice =
-      'to change one now, run "etcdctl user passwd"; only if its user was created without a password, that has no effect, and you must delete the user and apply the file again';
+      'a password has no effect only if its user was created without a password, and you must delete the user and apply the file again';
     warnings.push(
-      `passwords cannot be compared while authentication is disabled, so those of ${unchecked.join(', ')} stay as they are; ${advice}`,
+      `passwords cannot be compared while authentication is disabled, so those of ${unchecked.join(', ')} are set on every run; ${advice}`,
     );
   }
   return warnings;

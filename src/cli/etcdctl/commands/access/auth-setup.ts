@@ -15,6 +15,7 @@ import { isAuthEnabled, isDenied } from '../../auth-status.js';
 import { tlsOf } from '../../connect.js';
 import type { Invocation } from '../../invocation.js';
 import { commonNameOf } from './caller-name.js';
+import { pipedPassword, refuseFurtherLines } from './piped-password.js';
 import { newPassword } from './user.js';
 
 export async function setup(call: Invocation): Promise<void> {
@@ -106,11 +107,9 @@ async function readPassword(call: Invocation): Promise<string> {
   const { flags } = call;
   if (flags.isGiven('new-user-password')) return flags.text('new-user-password');
   if (flags.boolean('interactive')) return newPassword(call, 'root');
-  // `user add` reads only the first word, as in Go's etcdctl.
-  const line = await call.surroundings.input.password();
-  if (line.includes('\0') || line.includes('\ufffd'))
-    throw badArguments('the password is not UTF-8; if it comes from a UTF-16 file, convert that');
-  return line.trim();
+  const password = await pipedPassword(call);
+  await refuseFurtherLines(call, password);
+  return password;
 }
 
 /**

@@ -171,6 +171,7 @@ export const ROLE: CommandRow = {
     {
       name: 'grant-permission',
       operands: '[options] <role name> <permission type> <key> [endkey]',
+      operandLimit: { count: 4, advice: 'give one key or one range in each command' },
       summary: 'Grants a key to a role',
       flags: [
         flag('prefix', 'bool', 'grant a prefix permission'),
@@ -185,6 +186,7 @@ export const ROLE: CommandRow = {
     {
       name: 'revoke-permission',
       operands: '<role name> <key> [endkey]',
+      operandLimit: { count: 3, advice: 'give one key or one range in each command' },
       summary: 'Revokes a key from a role',
       flags: [
         flag('prefix', 'bool', 'revoke a prefix permission'),

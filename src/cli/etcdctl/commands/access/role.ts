@@ -77,6 +77,8 @@ function rangeOf(call: Invocation, operands: readonly string[]): KeyRange {
   if (isPrefix && isFrom && (key === '' || end === undefined)) {
     throw badArguments('--from-key and --prefix flags are mutually exclusive');
   }
+  if (key === '' && end)
+    throw badArguments('an empty key cannot have an endkey; give the first key of the range');
   if (key === '') return { key: OPEN_END, rangeEnd: isPrefix || isFrom ? OPEN_END : '' };
   if (end === undefined) {
     if (isPrefix) return { key, rangeEnd: prefixEnd(key) };

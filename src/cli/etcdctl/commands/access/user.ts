@@ -1,16 +1,19 @@
 // `user`: names, passwords and the roles that they have.
 
 import { newUserAddOptions } from '../../../../wire/gen/authpb.js';
-import { badArguments, onlyOperand } from '../../../command/failure.js';
+import { badArguments, ExitCode, Failure, onlyOperand } from '../../../command/failure.js';
 import type { Invocation } from '../../invocation.js';
+import { hasReason } from '../../../../client/calls/etcd-error.js';
 import { askPassword } from '../../password.js';
+import { pipedPassword, refuseFurtherLines } from './piped-password.js';
 
 export async function add(call: Invocation): Promise<void> {
   const operand = nameOf(call, 'add');
-  const { name, password } = await newUserOf(call, operand);
+  const { name, password, isPiped } = await newUserOf(call, operand);
   const options = newUserAddOptions({ noPassword: call.flags.boolean('no-password') });
   if (password === '' && !options.noPassword && name !== '') checkEmptyPassword(call, operand);
   const { auth } = (await call.connect('userAdd')).rpc;
+  if (isPiped) await refuseFurtherLines(call, password);
   const response = await auth.userAdd({ name, password, options }, call.givenLimit);
   call.print('userAdd', { user: name, response });
 }
@@ -25,27 +28,33 @@ function checkEmptyPassword(call: Invocation, operand: string): void {
 async function newUserOf(
   call: Invocation,
   operand: string,
-): Promise<{ readonly name: string; readonly password: string }> {
+): Promise<{ readonly name: string; readonly password: string; readonly isPiped?: boolean }> {
   const { flags } = call;
-  if (flags.boolean('no-password')) return { name: operand, password: '' };
   const given = flags.text('new-user-password');
+  if (flags.boolean('no-password')) {
+    if (given === '') return { name: operand, password: '' };
+    throw badArguments(
+      '--no-password and --new-user-password cannot be set at the same time, choose one',
+    );
+  }
   if (given !== '') return { name: operand, password: given };
   const colon = operand.indexOf(':');
-  if (colon < 0) return { name: operand, password: await newPassword(call, operand) };
+  if (colon < 0) {
+    const isPiped = !flags.boolean('interactive');
+    return { name: operand, password: await newPassword(call, operand), isPiped };
+  }
   if (colon === 0) throw badArguments('empty user name is not allowed');
   return { name: operand.slice(0, colon), password: operand.slice(colon + 1) };
 }
 
-/** Typed twice, or with --interactive=false the first word of the input. */
+/** Typed twice, or with --interactive=false the only word of the input. */
 export async function newPassword(call: Invocation, name: string): Promise<string> {
   if (!call.flags.boolean('interactive')) {
-    const line = await call.surroundings.input.password();
-    const [word = '', ...rest] = line.trim().split(/\s/);
-    if (rest.length > 0)
-      call.warn(
-        'Hint: the password is only the first word of the input; to include spaces, type it at the prompt',
-      );
-    return word;
+    const word = await pipedPassword(call);
+    if (!/\s/.test(word)) return word;
+    throw badArguments(
+      'the password has several words, and --interactive=false takes only one; omit that flag, and send the password twice, on two lines',
+    );
   }
   const password = await askPassword(call, `Password of ${name}: `);
   if (password === '') throw badArguments('empty password');
@@ -88,7 +97,16 @@ export async function changePassword(call: Invocation): Promise<void> {
   const password = await newPassword(call, name);
   if (password === '') throw badArguments('empty password');
   const client = await call.connect('userPassword');
+  if (!call.flags.boolean('interactive')) await refuseFurtherLines(call, password);
   const response = await client.rpc.auth.userChangePassword({ name, password }, call.givenLimit);
+  // etcd reports success for a user that cannot have a password. Only a login reveals that.
+  await client.rpc.auth.authenticate({ name, password }, call.limit).catch((error: unknown) => {
+    if (!hasReason(error, 'noPasswordUser')) return;
+    throw new Failure(
+      ExitCode.error,
+      `user ${name} was created without a password, and etcd cannot add one; delete the user, and add it again with a password`,
+    );
+  });
   call.print('userPassword', { response });
 }
 

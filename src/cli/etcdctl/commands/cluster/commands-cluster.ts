@@ -1,5 +1,6 @@
 // Rows of the commands on members and their storage, and of locks and elections.
 
+import { NO_OPERANDS, ONLY_ENDPOINTS } from '../../../command/command-row.js';
 import { CONSISTENCY } from '../keys/commands-keys.js';
 import type { CommandRow } from '../command-row.js';
 import { flag } from '../../../command/flag-row.js';
@@ -29,6 +30,7 @@ export const ALARM: CommandRow = {
 export const DEFRAG: CommandRow = {
   name: 'defrag',
   group: 'cluster',
+  operandLimit: ONLY_ENDPOINTS,
   summary: 'Defragments the storage of the etcd members with given endpoints',
   flags: [CLUSTER],
   load: async () => (await import('./endpoint.js')).defrag,
@@ -49,17 +51,20 @@ export const ENDPOINT: CommandRow = {
   commands: [
     {
       name: 'health',
+      operandLimit: ONLY_ENDPOINTS,
       summary: 'Checks the healthiness of endpoints specified in `--endpoints` flag',
       load: async () => (await import('./endpoint.js')).health,
     },
     {
       name: 'status',
+      operandLimit: ONLY_ENDPOINTS,
       summary: 'Prints out the status of endpoints specified in `--endpoints` flag',
       description: STATUS_DESCRIPTION,
       load: async () => (await import('./endpoint.js')).status,
     },
     {
       name: 'hashkv',
+      operandLimit: ONLY_ENDPOINTS,
       summary: 'Prints the KV history hash for each endpoint in --endpoints',
       flags: [flag('rev', 'int', 'maximum revision to hash (default: latest revision)')],
       load: async () => (await import('./endpoint.js')).hashKv,
@@ -137,6 +142,7 @@ export const MEMBER: CommandRow = {
     },
     {
       name: 'list',
+      operandLimit: ONLY_ENDPOINTS,
       summary: 'Lists all members in the cluster',
       description: MEMBER_LIST_DESCRIPTION,
       flags: [CONSISTENCY],
@@ -172,6 +178,7 @@ export const DOWNGRADE: CommandRow = {
     },
     {
       name: 'cancel',
+      operandLimit: NO_OPERANDS,
       summary: 'Cancel the ongoing downgrade action to cluster',
       load: async () => (await import('./downgrade.js')).cancel,
     },

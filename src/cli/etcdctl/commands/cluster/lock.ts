@@ -43,9 +43,9 @@ export async function lock(call: Invocation): Promise<void> {
 
 async function runUnder(call: Invocation, held: Lock, program: readonly string[]): Promise<void> {
   const environment = {
+    ...call.surroundings.environment,
     ETCD_LOCK_KEY: Buffer.from(held.key, 'latin1').toString('utf8'),
     ETCD_LOCK_REV: String(held.heldFrom),
-    ...call.surroundings.environment,
   };
   const { exitCode, complaint } = await runProgram(program, environment, held.signal);
   if (held.signal.aborted) {

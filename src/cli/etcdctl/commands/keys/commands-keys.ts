@@ -1,6 +1,7 @@
 // Rows of the commands on keys and leases: words and flags are etcd's own, since scripts and people
 // know them by heart.
 
+import { NO_OPERANDS } from '../../../command/command-row.js';
 import type { CommandRow } from '../command-row.js';
 import { flag } from '../../../command/flag-row.js';
 import { GET_FLAGS } from '../../../keys/key-flags.js';
@@ -15,6 +16,7 @@ export const GET: CommandRow = {
   name: 'get',
   operands: '[options] <key> [range_end]',
   group: 'keys',
+  operandLimit: { count: 2, advice: 'give one key, or the start and the end of one range' },
   summary: 'Gets the key or a range of keys',
   flags: [CONSISTENCY, ...GET_FLAGS, flag('stream', 'bool', 'Use the RangeStream RPC')],
   load: async () => (await import('./get.js')).get,
@@ -43,6 +45,7 @@ export const PUT: CommandRow = {
   name: 'put',
   operands: '[options] <key> <value> (<value> can also be given from stdin)',
   group: 'keys',
+  operandLimit: { count: 2, advice: 'quote a value that contains spaces' },
   summary: 'Puts the given key into the store',
   description: PUT_DESCRIPTION,
   flags: [
@@ -163,6 +166,7 @@ export const LEASE: CommandRow = {
     },
     {
       name: 'list',
+      operandLimit: NO_OPERANDS,
       summary: 'List all active leases',
       load: async () => (await import('./lease.js')).list,
     },

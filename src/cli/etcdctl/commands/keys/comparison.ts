@@ -1,7 +1,7 @@
 // A condition of a transaction as people write it: `mod("key") > "0"`.
 //
-// Target, key in brackets, operator, value, blanks around the operator; what follows is ignored,
-// unless it looks like another condition.
+// Target, key in brackets, operator, value, blanks around the operator; only punctuation, an `and`
+// or a comment may follow.
 // Key and value are quoted as in Go. The complaint says how far the line was understood.
 
 import { fromLatin1 } from '../../../../base/bytes.js';
@@ -38,7 +38,7 @@ const SHORT_TARGETS: Readonly<Record<string, string>> = {
 };
 
 const COMMENT = /(#|\/\/).*/;
-const MORE_CONDITIONS = /[&|=<>"]|\b(and|or)\b/i;
+const MORE_THAN_PUNCTUATION = /[^\s,;)]/;
 const TRAILING_AND = /(&&|\band)\s*$/i;
 /** Text that touches the closing quote, and leads to another quote. */
 const REST_OF_VALUE = /^[^\s&|,;]*"/;
@@ -97,7 +97,7 @@ export function parseComparison(line: string): Compare {
     throw malformed(`malformed comparison: ${line}; got ${seen}`);
   }
   const ignored = rest.replace(COMMENT, '').replace(TRAILING_AND, '');
-  if (MORE_CONDITIONS.test(ignored)) {
+  if (MORE_THAN_PUNCTUATION.test(ignored)) {
     const advice = REST_OF_VALUE.test(ignored) ? ESCAPE_QUOTES : ONE_PER_LINE;
     throw malformed(`malformed comparison: ${line} (${advice})`);
   }

@@ -7,13 +7,11 @@ import {
   type RangeResponse,
 } from '../../../../wire/gen/etcdserverpb.js';
 import { checkGetFormat, rangeRequestOf } from '../../../keys/range-request.js';
-import { warnOfSurplus } from '../../../keys/surplus.js';
 import type { Invocation } from '../../invocation.js';
 
 export async function get(call: Invocation): Promise<void> {
   const { flags } = call;
   const request = rangeRequestOf(call.byteOperands, flags);
-  warnOfSurplus(call, 'get', call.operands);
   const client = await call.connect('get');
   checkGetFormat(flags);
   const response = flags.boolean('stream')

@@ -6,12 +6,10 @@ import { badArguments } from '../../../command/failure.js';
 import type { FlagValues } from '../../../command/flag-set.js';
 import { parseInteger } from '../../../command/go-text.js';
 import type { Invocation } from '../../invocation.js';
-import { warnOfSurplus } from '../../../keys/surplus.js';
 
 export async function put(call: Invocation): Promise<void> {
   const { input } = call.surroundings;
   const request = await putRequestOf(call.byteOperands, call.flags, () => input.whole());
-  warnOfSurplus(call, 'put', call.operands);
   const client = await call.connect('put');
   call.print('put', { response: await client.rpc.kv.put(request, call.limit) });
 }

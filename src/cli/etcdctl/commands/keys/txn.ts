@@ -3,10 +3,9 @@
 // Three sections, each ended by an empty line. A line of the last two is a `get`, `put` or `del` as
 // on the command line, with all flags.
 
-import { latin1 } from '../../../../base/bytes.js';
 import type { Compare, RequestOp } from '../../../../wire/gen/etcdserverpb.js';
 import { newRequestOp } from '../../../../wire/gen/etcdserverpb.js';
-import { findCommand, flagsOf } from '../../../command/command-line.js';
+import { commandOf, findCommand, flagsOf } from '../../../command/command-line.js';
 import { parseComparison } from './comparison.js';
 import { deleteRequestOf, leaveTimeToRegret } from './del.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
@@ -15,7 +14,7 @@ import { rangeRequestOf } from '../../../keys/range-request.js';
 import { quote } from '../../../command/go-text.js';
 import { usageText } from '../../../command/help-text.js';
 import type { Invocation } from '../../invocation.js';
-import { warnOfSurplus } from '../../../keys/surplus.js';
+import { refuseSurplus } from '../../../command/surplus.js';
 import { putRequestOf } from './put.js';
 import { wordsOf } from '../words.js';
 import type { AnyRow } from '../../../command/command-row.js';
@@ -25,6 +24,8 @@ const UTF_16 = /^(\udcff\udcfe|\udcfe\udcff|.?\0)/;
 
 /** The prompts of --interactive, which examples include as comments. */
 const HEADING = /^(# *)?(compares|(success|failure) requests( \(.*\))?):$/;
+/** A semicolon or a comment after a request's two operands. `#5` is not a comment. */
+const LINE_END = /^(;|(; )?(#|\/\/)( .*)?)$/;
 const OPERAND_COUNTS = new Map([
   ['put', 2],
   ['get', 1],
@@ -38,20 +39,18 @@ export async function txn(call: Invocation): Promise<void> {
   const compare = await section(call, 'compares:', async (line) => parseComparison(line));
   const success = await section(call, 'success requests (get, put, del):', operation(call));
   const failure = await section(call, 'failure requests (get, put, del):', operation(call));
-  // Not awaited: a program may keep the input open until it has read the result.
-  if (!call.flags.boolean('interactive')) warnOfRest(call).catch(() => undefined);
+  await refuseRest(call);
   const response = await client.rpc.kv.txn({ compare, success, failure }, call.givenLimit);
   call.print('txn', { response });
 }
 
-async function warnOfRest(call: Invocation): Promise<void> {
-  for await (const chunk of call.surroundings.input.chunks()) {
-    if (latin1(chunk).trim() === '') continue;
-    call.warn(
-      'Warning: ignoring the txn input after the third blank line; each blank line ends a section: compares, success requests, failure requests',
-    );
-    return;
-  }
+async function refuseRest(call: Invocation): Promise<void> {
+  const lines = await call.surroundings.input.remainingLines();
+  if (lines.every((line) => HEADING.test(line) || line.startsWith('#'))) return;
+  throw invalid(
+    'the txn input continues after its third blank line, so the transaction was not sent; ' +
+      'write exactly one blank line after each section: compares, success requests, failure requests',
+  );
 }
 
 /** `txn put a 1 del b`. Operand counts are fixed, so a key or value may be named like a request. */
@@ -131,7 +130,10 @@ function operation(call: Invocation): (line: string, words?: string[]) => Promis
       throw invalid(`invalid txn request: ${line}`);
     }
     const flags = new FlagValues(rows, parsed.given);
-    return requestOf(call, found.path.at(-1)?.name, parsed.operands, flags);
+    const command = commandOf(found.path);
+    if (!LINE_END.test(parsed.operands.slice(2).join(' ')))
+      refuseSurplus(command, parsed.operands, words);
+    return requestOf(call, command.name, parsed.operands, flags);
   };
 }
 
@@ -141,7 +143,6 @@ async function requestOf(
   operands: readonly string[],
   flags: FlagValues,
 ): Promise<RequestOp> {
-  if (command === 'get' || command === 'put') warnOfSurplus(call, command, operands);
   if (command === 'get') return newRequestOp({ requestRange: rangeRequestOf(operands, flags) });
   if (command === 'del') {
     const requestDeleteRange = deleteRequestOf(operands, flags);

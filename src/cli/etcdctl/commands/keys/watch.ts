@@ -27,6 +27,14 @@ const NO_KEY = 'bad number of arguments';
 export async function watch(call: Invocation): Promise<void> {
   const fromEnvironment = environmentKeys(call);
   if (call.flags.boolean('interactive')) {
+    const flag = call.command.flags?.find(
+      ({ name }) => name !== 'interactive' && call.flags.isGiven(name),
+    );
+    if (flag !== undefined || call.operands.some((operand) => operand !== 'true')) {
+      throw badArguments(
+        'watch --interactive takes its keys and watch flags from standard input; write them there, as in "watch KEY --prefix"',
+      );
+    }
     const { watchInteractively } = await import('./watch-session.js');
     await watchInteractively(call, fromEnvironment, {
       joinOperands,
@@ -71,13 +79,15 @@ function joinOperands(
   return { keys: fromEnvironment, program };
 }
 
-/** A text is a complaint. Three keys are none too many: all but the first mean nothing then. */
+/** A text is a validation error. */
 function watchRequestOf(
   keys: readonly string[],
   flags: FlagValues,
 ): Partial<WatchCreateRequest> | string {
   const [key, end] = keys;
   if (key === undefined) return NO_KEY;
+  if (keys.length > 2)
+    return `${NO_KEY} (watch takes one key or one range; put -- before a command)`;
   const isPrefix = flags.boolean('prefix');
   const hasEnd = keys.length === 2;
   if (hasEnd && isPrefix) return '`range_end` and `--prefix` are mutually exclusive';

@@ -1,5 +1,6 @@
 // Rows of the commands beside the API: snapshots, mirrors, checks, shell completion, version.
 
+import { NO_OPERANDS } from '../../../command/command-row.js';
 import type { CommandRow } from '../command-row.js';
 import { flag } from '../../../command/flag-row.js';
 import { OFFLINE_SNAPSHOT_COMMANDS } from './offline.js';
@@ -102,6 +103,7 @@ export const CHECK: CommandRow = {
     {
       name: 'perf',
       operands: '[options]',
+      operandLimit: NO_OPERANDS,
       summary: 'Check the performance of the etcd cluster',
       flags: [
         flag(
@@ -120,6 +122,7 @@ export const CHECK: CommandRow = {
     {
       name: 'datascale',
       operands: '[options]',
+      operandLimit: NO_OPERANDS,
       summary:
         'Check the memory usage of holding data for different workloads on a given server endpoint.',
       description:
@@ -203,6 +206,7 @@ export const COMPLETE: CommandRow = {
 export const OPTIONS: CommandRow = {
   name: 'options',
   group: 'utility',
+  operandLimit: NO_OPERANDS,
   summary: 'Show the global command-line flags',
   load: async () => (await import('./information.js')).options,
 };
@@ -210,6 +214,7 @@ export const OPTIONS: CommandRow = {
 export const VERSION: CommandRow = {
   name: 'version',
   group: 'utility',
+  operandLimit: NO_OPERANDS,
   summary: 'Prints the version of etcdctl',
   load: async () => (await import('./information.js')).version,
 };

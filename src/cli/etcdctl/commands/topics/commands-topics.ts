@@ -23,7 +23,11 @@ export const TOPIC: CommandRow = {
       summary: 'Prints messages in order, one per line',
       examples: '  etcdctl topic subscribe orders --name billing --from oldest',
       flags: [
-        flag('name', 'string', 'Store the position under this name, and resume from it'),
+        flag(
+          'name',
+          'string',
+          'Store the position under this name, and resume from it; the output must be a file or a terminal',
+        ),
         flag(
           'from',
           'string',

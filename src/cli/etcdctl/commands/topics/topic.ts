@@ -1,5 +1,6 @@
 // `topic`: publish and subscribe.
 
+import { fstatSync } from 'node:fs';
 import { fromLatin1, utf8 } from '../../../../base/bytes.js';
 import { Code } from '../../../../base/errors.js';
 import { printableJson } from '../../../../base/unprintable.js';
@@ -40,6 +41,7 @@ export async function subscribe(call: Invocation): Promise<void> {
   if (start !== 'next' && start !== 'oldest' && !POSITIVE.test(start))
     throw badArguments(`--from ${quote(start)} is not next, oldest or a sequence number`);
   if (flags.isGiven('name') && name === '') throw badArguments('--name is empty');
+  if (name !== '') refusePipe();
   const from = start === 'next' || start === 'oldest' ? start : Number(start);
   const topic = await open(call);
   let left = flags.integer('count');
@@ -54,13 +56,23 @@ export async function subscribe(call: Invocation): Promise<void> {
         ? printableJson({ sequence, ...bytesField('value', value) })
         : `${sequence} ${textOf(call, value)}`,
     );
-    // A message counts as delivered once standard output has taken it.
+    // A message counts as delivered once the file or the terminal has it.
     await new Promise((resolve) =>
       process.stdout.write('', (error) => error || resolve(undefined)),
     );
     await message.ack();
     if (--left === 0) return;
   }
+}
+
+/** A pipe or a socket accepts a message before its consumer reads it, and drops it if that exits. */
+function refusePipe(): void {
+  const output = fstatSync(process.stdout.fd);
+  if (output.isFile() || output.isCharacterDevice()) return;
+  throw badArguments(
+    '--name cannot write to a pipe or a socket, because it would acknowledge messages that the consumer may never read; ' +
+      'append the output to a file with >>, or omit --name and pass --from the sequence number after the last one that the consumer has handled',
+  );
 }
 
 export async function unsubscribe(call: Invocation): Promise<void> {

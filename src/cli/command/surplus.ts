@@ -1,0 +1,23 @@
+// Rejects operands that a command would not use. Go's etcdctl ignores them, so `put motd back at noon`
+// stores `back`, and `defrag HOST` defragments the default endpoint.
+
+import type { AnyRow } from './command-row.js';
+import { badArguments } from './failure.js';
+
+/**
+ * Empty operands carry no input. Neither does the `true` of `--cluster true`, because the flag alone
+ * has that effect. The error does not repeat the operands, which may be part of a secret.
+ */
+export function refuseSurplus(
+  { name, operandLimit }: Pick<AnyRow, 'name' | 'operandLimit'>,
+  operands: readonly string[],
+  args: readonly string[] = [],
+): void {
+  if (operandLimit === undefined) return;
+  const surplus = operands.slice(operandLimit.count).filter((operand) => operand !== '');
+  const echoes = args.filter((arg, at) => arg === 'true' && /^-[^=]+$/.test(args[at - 1] ?? ''));
+  if (surplus.length <= echoes.length && surplus.every((operand) => operand === 'true')) return;
+  const count = `${surplus.length} argument${surplus.length > 1 ? 's' : ''}`;
+  const advice = surplus.includes('false') ? 'write a boolean flag as --flag=false, or ' : '';
+  throw badArguments(`${name} has ${count} too many; ${advice}${operandLimit.advice}`);
+}
