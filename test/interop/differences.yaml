@@ -250,6 +250,11 @@ U8:
   theirs: the error
   ours: the same error, and a line that starts with `Hint:`
   reason: See C11
+U9:
+  request: '`defrag`, `migrate` or `version` with an argument that it does not use'
+  theirs: ignores it
+  ours: an error, and nothing is written
+  reason: See C13
 
 # JSON gateway: test/interop/clients/gateway.slow.test.ts
 G1:

@@ -47,7 +47,10 @@ for (const wal of ['', '--wal-dir=wal']) {
     }
     await recoverInPlace(a, `${kept[1]} ${wal}`);
     assert.equal(await a.get('round'), 'first');
-    assert.match(await a.run(`etcdutl get ${kept[0]} early`), /on-all-three/);
+    assert.match((await a.attempt(`etcdutl get ${kept[0]} late`)).output, /run "etcdutl salvage/);
+    await a.run(`etcdutl salvage --data-dir ${kept[0]} kept.db`);
+    assert.match(await a.run('etcdutl get kept.db early'), /on-all-three/);
+    assert.match(await a.run('etcdutl get kept.db late'), /on-two/);
   });
 }
 

@@ -124,7 +124,7 @@ const migrating: Command[] = [
 
 const defragmenting: Command[] = [
   run('defrag --data-dir r6'),
-  run('defrag x --data-dir r6'),
+  run('defrag x --data-dir r6', { differs: 'U9' }),
   run('hashkv r6/member/snap/db'),
   run('defrag --data-dir nodir', { status: 1 }),
 ];
