@@ -1,7 +1,8 @@
 // Starts a program from V8 bytecode that its first run saved, which is faster than parsing it.
 // Node's own compile cache needs Node 22.
 //
-// Bytecode is executable, so each user has a private folder, and files of other users are ignored.
+// Bytecode is executable, so there is a cache only in a folder that the operator or the platform gives to
+// this program. Containers can share /dev/shm, /tmp and a user ID. Files of other users are ignored.
 // A file appears by rename after fsync, so concurrent starts and power loss leave no partial one.
 // V8 compares only the length of the source and does not check the bytecode, so a file is:
 //
@@ -22,18 +23,16 @@ const standalone = typeof IS_STANDALONE === 'undefined' ? undefined : require('.
 const createRequire = (path) => standalone?.requireAsset ?? module.constructor.createRequire(path);
 const uid = process.geteuid?.();
 
-/** Not TMPDIR or HOME: either can be on a hung disk, or be a data directory that must stay empty. */
 function standardParent(name) {
   const { CACHE_DIRECTORY, LOCALAPPDATA } = process.env;
   if (uid === undefined) return LOCALAPPDATA;
   // systemd sets it, to a list.
-  if (name === 'etcd' && CACHE_DIRECTORY) return CACHE_DIRECTORY.split(':')[0];
-  return fs.existsSync('/dev/shm') ? '/dev/shm' : '/tmp';
+  return name === 'etcd' ? CACHE_DIRECTORY?.split(':')[0] : undefined;
 }
 
 function cacheFolder(name) {
   const parent = process.env.NODE_COMPILE_CACHE || standardParent(name);
-  return join(parent, `etcd-ts-cache-${uid ?? 'user'}`);
+  return parent && join(parent, `etcd-ts-cache-${uid ?? 'user'}`);
 }
 
 /** V8 accepts bytecode only from the same version with the same flags. */
@@ -141,6 +140,7 @@ function removeOldest(folder) {
 function cachedScript(name, bundle) {
   try {
     const folder = cacheFolder(name);
+    if (!folder) return compile(bundle, readSource(bundle));
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
     if (!isPrivate(fs.lstatSync(folder))) return undefined;
     const command = name === 'etcdctl' && process.argv.find((arg) => OWN_CACHE.includes(arg));

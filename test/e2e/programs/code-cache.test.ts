@@ -121,20 +121,35 @@ test('the code cache', async (t) => {
   });
 });
 
-test('the default cache is in memory or where systemd says, and never in TMPDIR or HOME', async (t) => {
+test('by default there is a cache only where systemd says', async (t) => {
   const [unit, other] = [temporaryFolder(t, 'unit'), temporaryFolder(t, 'other')];
-  const name = `etcd-ts-cache-${process.geteuid()}`;
   const probe = join(temporaryFolder(t, 'probe'), 'probe.cjs');
+  const reportsCacheAccess = `const fs = require('node:fs');
+    const { existsSync } = fs;
+    fs.existsSync = (path) => {
+      if (/etcd-ts-cache/.test(path)) console.log('looked for', path);
+      return existsSync(path);
+    };`;
   fs.writeFileSync(probe, PROBE);
-  const start = (program, argument) =>
-    promisify(execFile)(process.execPath, ['-r', probe, join(ROOT, 'bin', program), argument], {
-      env: { TMPDIR: other, HOME: other, CACHE_DIRECTORY: `${unit}:${other}` },
+  fs.writeFileSync(`${probe}.access.cjs`, reportsCacheAccess);
+  const start = (program, argument, preload, env) =>
+    promisify(execFile)(process.execPath, ['-r', preload, join(ROOT, 'bin', program), argument], {
+      env: { TMPDIR: other, HOME: other, ...env },
     });
-  assert.match((await start('etcdctl', 'version')).stdout, /^rejected/);
+  const underSystemd = { CACHE_DIRECTORY: `${unit}:${other}` };
+  for (const [program, argument, env] of [
+    ['etcd', '--version', {}],
+    ['etcdctl', 'version', underSystemd],
+    ['etcdutl', 'version', underSystemd],
+  ]) {
+    const { stdout } = await start(program, argument, `${probe}.access.cjs`, env);
+    assert.doesNotMatch(stdout, /looked for/);
+    assert.match((await start(program, argument, probe, env)).stdout, WRITTEN);
+  }
   assert.deepEqual(fs.readdirSync(unit), []);
-  assert.ok(fs.existsSync(join(process.platform === 'linux' ? '/dev/shm' : '/tmp', name)));
-  assert.match((await start('etcd', '--version')).stdout, WRITTEN);
-  assert.match((await start('etcd', '--version')).stdout, HIT);
+  assert.match((await start('etcd', '--version', probe, underSystemd)).stdout, WRITTEN);
+  assert.match((await start('etcd', '--version', probe, underSystemd)).stdout, HIT);
+  const name = `etcd-ts-cache-${process.geteuid()}`;
   assert.deepEqual([fs.readdirSync(unit), fs.readdirSync(other)], [[name], []]);
 });
 
