@@ -1,6 +1,6 @@
 // Expands --certs-dir, --advertise-address and --join-certs-dir into the flags that they stand for,
 // so that no later code knows them, except for the optional CRLs and for reloads of the CA files.
-// A flag with a value of its own wins.
+// A flag with a value of its own wins. Without --certs-dir, a certificate makes the default URLs https.
 //
 // An empty value does not win: an empty CA file would mean the system's CAs, and empty URLs http.
 
@@ -13,6 +13,7 @@ import { nameComplaint, parseCertificate } from '../wire/x509/x509.js';
 import { type MemberAddress, parseMemberAddress, urlsAt } from './member-address.js';
 import type { OptionReader } from './option-reader.js';
 import type { OptionName } from './options.js';
+import { secureUrlDefaults } from './tls-coverage.js';
 
 type Default = readonly [OptionName, string];
 
@@ -30,17 +31,14 @@ const FILES: readonly Default[] = [
 export function certsDirDefaults(read: OptionReader): readonly Default[] | string {
   const error = flagsError(read);
   if (error !== undefined) return error;
-  const own = isSet(read, 'certs-dir') ? memberDefaults(read) : [];
+  const own = read.isSet('certs-dir') ? memberDefaults(read) : secureUrlDefaults(read);
   if (typeof own === 'string') return own;
-  return [...own, ...joinDefaults(read)].filter(([name]) => !isSet(read, name));
-}
-
-function isSet(read: OptionReader, name: OptionName): boolean {
-  return read.isGiven(name) && read.text(name) !== '';
+  const isOpen = (name: OptionName): boolean => !read.isGiven(name) || read.text(name) === '';
+  return [...own, ...joinDefaults(read)].filter(([name]) => isOpen(name));
 }
 
 function flagsError(read: OptionReader): string | undefined {
-  const has = (name: OptionName): boolean => isSet(read, name);
+  const has = (name: OptionName): boolean => read.isSet(name);
   const isPlain = (name: OptionName): boolean => has(name) && /\bhttp:/i.test(read.text(name));
   // An unset shell variable must not start a member without TLS.
   for (const name of ['certs-dir', 'advertise-address'] as const)
@@ -68,7 +66,7 @@ function memberDefaults(read: OptionReader): Default[] | string {
     return `invalid --advertise-address ${quote(text)}; give the IP address or DNS name at which this member is reached, as in 10.0.0.1 or 10.0.0.1:2379`;
   const defaults: Default[] = [];
   const certificates = new Map<OptionName, Uint8Array[]>();
-  for (const [flag, name] of FILES.filter(([one]) => !isSet(read, one))) {
+  for (const [flag, name] of FILES.filter(([one]) => !read.isSet(one))) {
     const file = readCertsDirFile(read.text('certs-dir'), name);
     if (typeof file === 'string') return `--certs-dir: ${file}`;
     defaults.push([flag, file.path]);
@@ -98,7 +96,7 @@ function hostError(
     ['cert-file', 'advertise-client-urls', server.cert],
     ['peer-cert-file', 'initial-advertise-peer-urls', peer.cert],
   ] as const) {
-    const leaf = isSet(read, urls) ? undefined : certificates.get(flag)?.[0];
+    const leaf = read.isSet(urls) ? undefined : certificates.get(flag)?.[0];
     const names = leaf && parseCertificate(leaf);
     const error = names && nameComplaint(names, host);
     if (error !== undefined)
@@ -112,7 +110,7 @@ function sharedCaError(
   read: OptionReader,
   certificates: ReadonlyMap<OptionName, readonly Uint8Array[]>,
 ): string | undefined {
-  if (isSet(read, 'peer-cert-allowed-cn') || isSet(read, 'peer-cert-allowed-hostname'))
+  if (read.isSet('peer-cert-allowed-cn') || read.isSet('peer-cert-allowed-hostname'))
     return undefined;
   const isShared = trustsOthers({
     trusted: certificates.get('peer-trusted-ca-file') ?? [],
@@ -125,13 +123,13 @@ function sharedCaError(
 /** These files are read only while the member joins, so root's key can be removed afterwards. */
 function joinDefaults(read: OptionReader): Default[] {
   const directory = read.text('join-certs-dir') || read.text('certs-dir');
-  if (!isSet(read, 'join') || directory === '') return [];
-  const isOwn = !isSet(read, 'join-certs-dir');
+  if (!read.isSet('join') || directory === '') return [];
+  const isOwn = !read.isSet('join-certs-dir');
   const files = isOwn ? server : client;
   const path = (flag: OptionName, name: string): string =>
     (isOwn && read.text(flag)) || `${directory}/${name}`;
   const ca: Default = ['join-cacert', path('trusted-ca-file', files.ca)];
-  if (isSet(read, 'join-cert') || isSet(read, 'join-key')) return [ca];
+  if (read.isSet('join-cert') || read.isSet('join-key')) return [ca];
   return [
     ca,
     ['join-cert', path('cert-file', files.cert)],

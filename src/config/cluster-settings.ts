@@ -3,6 +3,7 @@
 
 import { initialClusterText, parseInitialCluster } from '../cluster/initial-cluster.js';
 import type { DiscoveryOptions, RegistryDiscovery } from './discovery-options.js';
+import { secureUrl } from './listen-addresses.js';
 import type { MemberOptions } from './member-options.js';
 import type { OptionReader } from './option-reader.js';
 
@@ -70,7 +71,8 @@ function initialClusterOf(read: OptionReader): string {
   if (isOpen && (isSrv || read.set('discovery-endpoints').length > 0)) return '';
   const name = read.text('name');
   // A member that was only given a name founds a cluster of itself.
-  if ((name === STANDARD_NAME && read.text('certs-dir') === '') || !isStandard) return given;
+  const hasTls = secureUrl(read.urls('initial-advertise-peer-urls')) !== undefined;
+  if ((name === STANDARD_NAME && !hasTls) || !isStandard) return given;
   return initialClusterText(new Map([[name, read.urls('initial-advertise-peer-urls')]]));
 }
 

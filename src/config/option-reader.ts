@@ -9,6 +9,8 @@ import { parseGates } from './gate-values.js';
 /** Defaults as texts: an option that was not given is read like one that was. */
 const STANDARD = new Map(OPTIONS.map((row) => [row.name, row.standard]));
 
+const TYPES = new Map(OPTIONS.map((row) => [row.name, row.type]));
+
 /** Options by name and type; that each text is a value of its type was checked before. */
 export class OptionReader {
   /** They come from a configuration file, not from flags and variables. */
@@ -26,6 +28,22 @@ export class OptionReader {
 
   isGiven(name: OptionName): boolean {
     return this.values.has(name);
+  }
+
+  /** Whether it is given, and is neither empty nor false. */
+  isSet(name: OptionName): boolean {
+    return this.isGiven(name) && Boolean(this.meaning(name));
+  }
+
+  differsFromDefault(name: OptionName): boolean {
+    return this.meaning(name) !== new OptionReader(new Map()).meaning(name);
+  }
+
+  /** Equal for two spellings of one boolean or duration. */
+  meaning(name: OptionName): boolean | number | string {
+    const type = TYPES.get(name);
+    if (type === 'bool') return this.boolean(name);
+    return type === 'duration' ? this.durationMs(name) : this.text(name);
   }
 
   text(name: OptionName): string {

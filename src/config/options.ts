@@ -47,7 +47,6 @@ export const IGNORED_OPTIONS: readonly string[] = [
   'cluster-active-size',
   'cluster-remove-delay',
   'cluster-sync-interval',
-  'config',
   'force',
   'max-result-buffer',
   'max-retry-attempts',

@@ -7,17 +7,6 @@ import { hostAndPort, secureUrl } from './listen-addresses.js';
 import type { OptionReader } from './option-reader.js';
 import { hasFiles, namesIn, sideTls } from './tls-settings.js';
 
-/** With a certificate of its own making a member verifies nobody, and is verified by nobody. */
-const USELESS_WITH_AUTO_TLS = [
-  'peer-client-cert-file',
-  'peer-client-key-file',
-  'peer-trusted-ca-file',
-  'peer-crl-file',
-  'peer-client-cert-auth',
-  'peer-cert-allowed-cn',
-  'peer-cert-allowed-hostname',
-] as const;
-
 export function peerTlsComplaint(read: OptionReader, log: Logger): string | undefined {
   const isGiven = hasFiles(read, 'peer-');
   const makesOwn = read.boolean('peer-auto-tls');
@@ -27,7 +16,6 @@ export function peerTlsComplaint(read: OptionReader, log: Logger): string | unde
   if (secure !== undefined && !isGiven && !makesOwn) {
     return `cannot listen on TLS for ${hostAndPort(secure)}: KeyFile and CertFile are not presented`;
   }
-  if (!isGiven && makesOwn) warnOfUseless(read, log);
   for (const url of urls.filter((each) => each.startsWith('http:'))) {
     const fields = { 'peer-url': url };
     if (isGiven || makesOwn) {
@@ -42,25 +30,15 @@ export function peerTlsComplaint(read: OptionReader, log: Logger): string | unde
   return undefined;
 }
 
-/** Go passes over them without a word. */
-function warnOfUseless(read: OptionReader, log: Logger): void {
-  const flags = USELESS_WITH_AUTO_TLS.filter((name) => !['', 'false'].includes(read.text(name)));
-  if (flags.length === 0) return;
-  log.warn('--peer-auto-tls disables peer certificate verification; these flags have no effect', {
-    flags,
-  });
-}
-
 /** There is always something to call others with: they may have certificates that anybody trusts. */
 export function peerTls(read: OptionReader, dataDir: string): PeerTlsOptions {
   const urls = read.urls('listen-peer-urls');
   const folder = `${dataDir}/fixtures/peer`;
   const side = sideTls(read, { prefix: 'peer-', revoked: 'peer-crl-file', urls, folder });
-  const isVerified = side.selfSigned === undefined;
   return {
     ...side,
-    allowedCommonNames: isVerified ? namesIn(read, 'peer-cert-allowed-cn') : [],
-    allowedHostnames: isVerified ? namesIn(read, 'peer-cert-allowed-hostname') : [],
+    allowedCommonNames: namesIn(read, 'peer-cert-allowed-cn'),
+    allowedHostnames: namesIn(read, 'peer-cert-allowed-hostname'),
     checksAddress: !read.boolean('peer-skip-client-san-verification'),
   };
 }

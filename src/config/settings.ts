@@ -54,7 +54,7 @@ function isStandard({ type, standard }: OptionRow, value: string): boolean {
 }
 
 /** Without slashes at the end: names beside them (`<wal-dir>.tmp`) are made by appending. */
-function directories(read: OptionReader): Directories {
+export function directories(read: OptionReader): Directories {
   const dataDir = read.text('data-dir') || `${read.text('name')}.etcd`;
   const walDir = read.text('wal-dir');
   return {

@@ -103,26 +103,24 @@ export function hasFiles(read: OptionReader, prefix: Side['prefix']): boolean {
   return read.text(`${prefix}cert-file`) !== '' || read.text(`${prefix}key-file`) !== '';
 }
 
-/** Files are not looked at where the member makes its own certificate. */
 export function sideTls(
   read: OptionReader,
   { prefix, revoked, urls, folder }: Side,
 ): Omit<TlsFileOptions, 'allowedCommonNames' | 'allowedHostnames'> {
   const makesOwn = read.boolean(`${prefix}auto-tls`) && !hasFiles(read, prefix);
-  const path = (name: OptionName): string => (makesOwn ? '' : read.text(name));
-  const certsDir = path('certs-dir');
+  const certsDir = read.text('certs-dir');
   // A file that says 0 means the default, for Go cannot tell the two apart.
   const validityYears = read.integer('self-signed-cert-validity') || (read.isFile ? 1 : 0);
   return {
-    certPath: path(`${prefix}cert-file`),
-    keyPath: path(`${prefix}key-file`),
-    clientCertPath: path(`${prefix}client-cert-file`),
-    clientKeyPath: path(`${prefix}client-key-file`),
-    trustedCaPath: path(`${prefix}trusted-ca-file`),
-    requiresClientCertificate: !makesOwn && read.boolean(`${prefix}client-cert-auth`),
-    crlPath: path(revoked),
+    certPath: read.text(`${prefix}cert-file`),
+    keyPath: read.text(`${prefix}key-file`),
+    clientCertPath: read.text(`${prefix}client-cert-file`),
+    clientKeyPath: read.text(`${prefix}client-key-file`),
+    trustedCaPath: read.text(`${prefix}trusted-ca-file`),
+    requiresClientCertificate: read.boolean(`${prefix}client-cert-auth`),
+    crlPath: read.text(revoked),
     ...(certsDir !== '' &&
-      path(revoked) === '' && {
+      read.text(revoked) === '' && {
         crlPath: `${certsDir}/${CERTS_DIR_CRLS[`${prefix}ca.crt`]}`,
         isCrlOptional: true,
       }),

@@ -20,22 +20,15 @@ const ALGORITHMS: readonly SignatureAlgorithm[] = [
 ];
 const TOKEN_TYPES = ['', 'simple', 'jwt'];
 const INVALID = 'auth: invalid auth options';
-const JWT_TTL = '5m';
 /** Google issues tokens with and without the scheme in `iss`. */
 const GOOGLE = 'accounts.google.com';
 const BCRYPT_COST_MIN = 4;
 const BCRYPT_COST_MAX = 31;
 
 export function tokenComplaint(read: OptionReader, log: Logger): string | undefined {
-  const cost = read.integer('bcrypt-cost');
-  if (!isCost(cost)) {
-    log.warn('use default bcrypt cost instead of the invalid given cost', {
-      'min-cost': BCRYPT_COST_MIN,
-      'max-cost': BCRYPT_COST_MAX,
-      'default-cost': MEMBER_DEFAULTS.bcryptCost,
-      'given-cost': cost,
-    });
-  }
+  const cost = read.integerOr('bcrypt-cost');
+  if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX)
+    return `--bcrypt-cost ${read.text('bcrypt-cost')} cannot apply; give a cost from ${BCRYPT_COST_MIN} to ${BCRYPT_COST_MAX}`;
   const options = tokenOptions(read);
   if (typeof options !== 'string') return undefined;
   const type = read.text('auth-token').split(',')[0] ?? '';
@@ -47,10 +40,9 @@ export function userOptions(
   read: OptionReader,
 ): Pick<MemberOptions, 'tokens' | 'bcryptCost' | 'hasScram' | 'oidc'> {
   const tokens = tokenOptions(read);
-  const cost = read.integer('bcrypt-cost');
   return {
     tokens: typeof tokens === 'string' ? MEMBER_DEFAULTS.tokens : tokens,
-    bcryptCost: isCost(cost) ? cost : MEMBER_DEFAULTS.bcryptCost,
+    bcryptCost: read.integerOr('bcrypt-cost'),
     hasScram: read.boolean('auth-scram'),
     oidc: read.text('oidc-issuer') === '' ? undefined : oidcOptions(read),
   };
@@ -95,11 +87,6 @@ export function oidcError(read: OptionReader): string | undefined {
   return `--oidc-signing-algs accepts only ${asymmetric.join(', ')}`;
 }
 
-/** Another one is not taken. */
-function isCost(cost: number): boolean {
-  return cost >= BCRYPT_COST_MIN && cost <= BCRYPT_COST_MAX;
-}
-
 /** A text says what is wrong. */
 function tokenOptions(read: OptionReader): TokenOptions | string {
   const [kind, ...pairs] = read.text('auth-token').split(',');
@@ -110,12 +97,11 @@ function tokenOptions(read: OptionReader): TokenOptions | string {
     settings.set(name, value);
   }
   if (kind === '') return { kind: 'none' };
-  if (kind === 'simple') {
-    const ttlSeconds = read.integerOr('auth-token-ttl');
-    return { kind: 'simple', ttlSeconds };
-  }
+  const ttlSeconds = read.integerOr('auth-token-ttl');
+  if (kind === 'simple') return { kind: 'simple', ttlSeconds };
   const algorithm = ALGORITHMS.find((name) => name === settings.get('sign-method'));
-  const ttlMs = parseDurationMs(settings.get('ttl') || JWT_TTL);
+  const ttl = settings.get('ttl');
+  const ttlMs = ttl ? parseDurationMs(ttl) : 1000 * ttlSeconds;
   if (kind !== 'jwt' || algorithm === undefined || ttlMs === undefined) return INVALID;
   return {
     ...{ kind, algorithm, ttlMs },

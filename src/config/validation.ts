@@ -15,10 +15,13 @@ import { canReusePorts } from '../host/node/node-network.js';
 import { gatesComplaint } from './gate-values.js';
 import { bindComplaint, hostComplaint, portComplaint } from './listen-addresses.js';
 import { splitComplaint } from './listen-settings.js';
+import { ignoredLoginError } from './login-coverage.js';
 import type { OptionReader } from './option-reader.js';
 import { peerTlsComplaint } from './peer-tls-settings.js';
 import { modeComplaint, retentionComplaint } from './retention.js';
 import { scalingError } from './scaling-settings.js';
+import { strayPathError } from './stray-paths.js';
+import { ignoredTlsError } from './tls-coverage.js';
 import { certificateComplaint, clientTlsComplaint, tlsComplaint } from './tls-settings.js';
 import { oidcError, tokenComplaint } from './user-settings.js';
 
@@ -65,11 +68,14 @@ export function startComplaint(read: OptionReader, log: Logger): string | undefi
     splitComplaint(read) ??
     peerTlsComplaint(read, log) ??
     clientTlsComplaint(read, log) ??
+    ignoredTlsError(read) ??
     retentionComplaint(read) ??
     warnOfExtremes(read, log) ??
     warnOfPortReuse(read, log) ??
     warnOfUnmatchableOrigins(read, log) ??
-    tokenComplaint(read, log)
+    tokenComplaint(read, log) ??
+    ignoredLoginError(read) ??
+    strayPathError(read)
   );
 }
 

@@ -108,8 +108,7 @@ export class ToldOptions {
     this.follow('initial-advertise-peer-urls', 'listen-peer-urls');
     const defaults = certsDirDefaults(read);
     if (typeof defaults === 'string') throw complaint(defaults);
-    for (const [name, value] of defaults)
-      if (this.hasOthers || name !== 'listen-peer-urls') texts.set(name, value);
+    for (const [name, value] of defaults) texts.set(name, value);
   }
 
   /** Where others are to find it; without a word it is where it listens. */

@@ -82,6 +82,9 @@ test('with one restart each, members without certificates renew leases at a lead
   const restart = async (member) => {
     const url = member.peerUrl.replace('http', 'https');
     const urls = [`--listen-peer-urls=${url}`, `--initial-advertise-peer-urls=${url}`];
+    urls.push(
+      `--listen-client-urls=${member.clientUrl},${member.clientUrl.replace('http', 'https')}`,
+    );
     await member.stop();
     member.spawn(
       [`--certs-dir=${pki.path(`members/${member.name}`)}`, ...urls],

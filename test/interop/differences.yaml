@@ -133,6 +133,11 @@ C2:
   theirs: the error quotes the default of `get`
   ours: the error quotes the given value
   reason: The error should describe the input
+O7:
+  request: a security setting that cannot apply, such as a TLS file beside only `http` URLs
+  theirs: ignored, or an error about the file
+  ours: an error that names the setting, exit code 1
+  reason: The port would be open although the operator has protected it
 C3:
   request: an invalid variable such as `ETCDCTL_DIAL_TIMEOUT=abc`
   theirs: ignored

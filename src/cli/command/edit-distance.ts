@@ -5,8 +5,11 @@ const DISTANCE_MAX = 2;
 const CHARACTERS_PER_EDIT = 4;
 
 /** The first of the most similar names, if a typing error explains the difference. */
-export function nearestName(typed: string, names: readonly string[]): string | undefined {
-  let nearest: string | undefined;
+export function nearestName<Name extends string>(
+  typed: string,
+  names: readonly Name[],
+): Name | undefined {
+  let nearest: Name | undefined;
   let distanceMax = Math.min(DISTANCE_MAX, Math.floor(typed.length / CHARACTERS_PER_EDIT));
   for (const name of names) {
     if (Math.abs(name.length - typed.length) > distanceMax) continue;

@@ -13,7 +13,7 @@ import { FlagValues, type ParsedFlags, parseFlags } from './flag-set.js';
 import { quote } from './go-text.js';
 import { helpText, usageText } from './help-text.js';
 import { Output, type Outputs } from './output.js';
-import { strayWarning } from './stray-characters.js';
+import { strayWarning } from '../../base/stray-characters.js';
 import { commandHint, flagHint } from './suggestions.js';
 import { refuseSurplus } from './surplus.js';
 

@@ -12,6 +12,7 @@ import { OPTIONS } from '../../config/options.js';
 import { parseDurationMs } from '../../config/flag-values.js';
 import { expectedSyntax, valueComplaint } from '../../config/option-values.js';
 import { retentionAdvice, valueAdvice } from '../../config/value-advice.js';
+import { type DroppedSetting, droppedKeys } from './dropped-settings.js';
 import type { YamlResult } from './yaml-text.js';
 
 export type ConfigFileResult =
@@ -20,6 +21,8 @@ export type ConfigFileResult =
       readonly values: ReadonlyMap<string, string>;
       /** Keys that name no option, as they were written. */
       readonly unknown: readonly string[];
+      /** The settings that the file has in a place where they are not read. */
+      readonly dropped: readonly DroppedSetting[];
       readonly warnings: readonly string[];
     }
   | { readonly kind: 'complaint'; readonly complaint: string; readonly hint?: string }
@@ -83,13 +86,16 @@ export function readFile(path: string): { readonly text: string } | { readonly c
 
 const MORE_DOCUMENTS =
   'ignoring everything after the first YAML document of the configuration file; remove the "---" line between the settings';
+const IN_LATER_DOCUMENT = 'has no effect after the "---" line of the configuration file';
+const IN_REPEATED_SECTION = 'has no effect, because the configuration file repeats its section';
+const UNKNOWN = 'has no effect in the configuration file';
 const DEFAULT_IF_EMPTY = new Set(URLS);
 
 export function readConfig(parsed: YamlResult): ConfigFileResult {
   if ('complaint' in parsed) {
     return complain(`error converting YAML to JSON: yaml: ${parsed.complaint}`);
   }
-  const warnings = parsed.hasMoreDocuments ? [MORE_DOCUMENTS] : [];
+  const warnings = parsed.laterDocuments ? [MORE_DOCUMENTS] : [];
   for (const { key, text, asOctal, asDecimal } of parsed.octals ?? []) {
     const message = `${key}: ${text} is ambiguous, because YAML reads it as the octal number ${asOctal}; write ${asDecimal} or ${asOctal}`;
     // Go etcd accepts the other numbers.
@@ -120,7 +126,15 @@ export function readConfig(parsed: YamlResult): ConfigFileResult {
     if (wrong === undefined) continue;
     return { kind: 'urls', complaint: `unexpected error setting up ${name}: ${wrong}` };
   }
-  return { kind: 'values', values, unknown, warnings };
+  const dropped = [
+    ...reading.dropped,
+    ...(parsed.laterDocuments ?? []).flatMap((one) => droppedKeys('', one, IN_LATER_DOCUMENT)),
+    // Of two values for one option the last counts, but a repeated section loses whole options.
+    ...(parsed.replaced ?? [])
+      .flatMap(([key, one]) => droppedKeys(key, one, IN_REPEATED_SECTION))
+      .filter(({ option }) => option === undefined || !values.has(option)),
+  ];
+  return { kind: 'values', values, unknown, dropped, warnings };
 }
 
 function complain(complaint: string, hint?: string): ConfigFileResult {
@@ -136,6 +150,7 @@ function isMapping(value: unknown): value is Mapping {
 class Reading {
   readonly values = new Map<string, string>();
   readonly unknown: string[] = [];
+  readonly dropped: DroppedSetting[] = [];
   /** The first: `string into Go struct field … of type uint`. */
   complaint: string | undefined;
   /** What to type instead of the value in `complaint`. */
@@ -155,8 +170,10 @@ class Reading {
       const value = mapping[key];
       const row = BY_PLACE.get(place);
       if (row !== undefined) this.readOption(row, place, value);
-      else if (!Object.hasOwn(STRUCTS, place)) this.unknown.push(prefix + key);
-      else if (isMapping(value)) this.readGroup(place, value);
+      else if (!Object.hasOwn(STRUCTS, place)) {
+        this.unknown.push(prefix + key);
+        this.dropped.push(...droppedKeys(prefix + key, value, UNKNOWN));
+      } else if (isMapping(value)) this.readGroup(place, value);
       else if (value !== null) this.mismatch(place, value, STRUCTS[place]?.goType ?? '');
     }
   }

@@ -280,7 +280,7 @@ test('TLS of clients, from flags and from a file', async () => {
   const { settings, lines } = await tell([
     `${CLIENT}=${urls}`,
     ...[ADVERTISE, '--cert-file=/c', '--key-file=/k', '--client-cert-auth', '--auto-tls'],
-    '--tls-min-version=TLS1.3',
+    ...['--tls-min-version=TLS1.3', '--trusted-ca-file=/ca'],
   ]);
   const places = settings?.listener.clientAddresses.map(({ traffic }) => traffic);
   assert.deepEqual(places, ['both', 'secure', 'secure']);
@@ -303,14 +303,19 @@ test('TLS of clients, from flags and from a file', async () => {
   const file = `listen-client-urls: ${urls}
 data-dir: /data/
 self-signed-cert-validity: 0
-client-transport-security: {auto-tls: true, allowed-hostname: [a, b]}`;
+client-transport-security: {auto-tls: true}`;
   const own = (await tell(['--config-file=/etc/etcd.yml'], {}, file)).settings?.listener.clientTls;
   assert.deepEqual(own?.selfSigned, {
     folder: '/data/fixtures/client',
     hosts: ['127.0.0.1', '::1', 'localhost'],
     validityYears: 1,
   });
-  assert.deepEqual(own?.allowedHostnames, ['a', 'b']);
+  const listed = file.replace(
+    'auto-tls: true',
+    'cert-file: /c, key-file: /k, trusted-ca-file: /ca, allowed-hostname: [a, b]',
+  );
+  const { settings: strict } = await tell(['--config-file=/etc/etcd.yml'], {}, listed);
+  assert.deepEqual(strict?.listener.clientTls?.allowedHostnames, ['a', 'b']);
 });
 
 test('TLS of members, from flags and from a file', async () => {
@@ -318,7 +323,7 @@ test('TLS of members, from flags and from a file', async () => {
   const { settings, lines } = await tell([
     `--listen-peer-urls=${urls}`,
     ...['--peer-cert-file=/c', '--peer-key-file=/k', '--peer-client-cert-auth', '--peer-auto-tls'],
-    '--peer-skip-client-san-verification',
+    ...['--peer-skip-client-san-verification', '--peer-trusted-ca-file=/ca'],
   ]);
   assert.deepEqual(
     settings?.listener.peerAddresses.map(({ traffic }) => traffic),
@@ -340,15 +345,10 @@ test('TLS of members, from flags and from a file', async () => {
 
   const file = `listen-peer-urls: https://127.0.0.1:1
 data-dir: /data/
-peer-transport-security: {auto-tls: true, trusted-ca-file: /ca, allowed-cn: [a, b]}`;
+peer-transport-security: {auto-tls: true}`;
   const own = await tell(['--config-file=/etc/etcd.yml'], {}, file);
   const { peerTls } = own.settings ?? {};
   assert.equal(peerTls?.selfSigned?.folder, '/data/fixtures/peer');
-  assert.deepEqual([peerTls?.trustedCaPath, peerTls?.allowedCommonNames], ['', []]);
-  const useless = '{"flags":["peer-trusted-ca-file","peer-cert-allowed-cn"]}';
-  const warning =
-    '--peer-auto-tls disables peer certificate verification; these flags have no effect';
-  assert.ok(own.lines.includes(`warn ${warning} ${useless}`), own.lines.join('\n'));
 });
 
 test('an empty list of URLs leaves the default', async () => {

@@ -10,6 +10,12 @@ import type { Logger } from '../../base/log.js';
 import { quote, systemWords } from '../command/go-text.js';
 import { readConfig } from './config-file.js';
 import { chooseDataDirectory } from './data-directory.js';
+import {
+  type DroppedSetting,
+  droppedBesideFile,
+  droppedSettingError,
+  misspelledVariables,
+} from './dropped-settings.js';
 import { readEnvironment, type Variables, variableOf } from './environment.js';
 import { booleanHint, type FlagRefusal, parseFlags } from './flags.js';
 import { EARLY_LOG, type LogSettings, logSettings } from '../log/log-settings.js';
@@ -19,12 +25,12 @@ import { operandAdvice, unknownKeyAdvice } from './option-advice.js';
 import { maskArguments } from '../command/secrets.js';
 import { causeOf, withHint } from './start-hints.js';
 import type { ServerLog } from '../log/server-log.js';
-import { type Settings, settle } from '../../config/settings.js';
+import { directories, type Settings, settle } from '../../config/settings.js';
 import { type TracingSettings, tracingSettings } from './tracing.js';
 import { privateTmpError, sandboxAdvice } from './unit-sandbox.js';
 import { help, USAGE, version } from './usage.js';
 import { ADVERTISE_MISSING, settingsComplaint, startComplaint } from '../../config/validation.js';
-import { strayWarning } from '../command/stray-characters.js';
+import { strayWarning } from '../../base/stray-characters.js';
 import { certsDirDefaults } from '../../config/certs-dir-settings.js';
 import { OPTIONS } from '../../config/options.js';
 import { type AuditSettings, auditSettings } from '../log/audit-file.js';
@@ -134,11 +140,6 @@ async function fromFile(
   if (typeof added === 'string')
     return refuse(around, early, withVariableAdvice(added, fromVariables));
   const values = new Map([...config.values, ...beside, ...added]);
-  const wantsTls = flags.has('certs-dir') || around.environment[variableOf('certs-dir')];
-  if (wantsTls && !values.has('certs-dir')) {
-    const error = `--certs-dir and ETCD_CERTS_DIR have no effect beside a configuration file; set certs-dir in ${path}`;
-    return refuse(around, early, withVariableAdvice(error, fromVariables));
-  }
   const loaded = (log: Logger): void => {
     log.info(
       'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided',
@@ -160,6 +161,7 @@ async function fromFile(
   };
   return decide(around, early, new OptionReader(values, true), {
     configPath: path,
+    dropped: [...config.dropped, ...droppedBesideFile(path, flags, around.environment)],
     loaded,
     fromVariables: fromVariables.filter(decidesAboutData),
   });
@@ -184,6 +186,7 @@ async function loadYaml(): Promise<typeof import('./yaml-text.js')> {
 
 interface Source {
   readonly configPath?: string;
+  readonly dropped?: readonly DroppedSetting[];
   /** Logs what was found in the configuration file. */
   readonly loaded?: (log: Logger) => void;
   readonly fromVariables?: readonly string[];
@@ -193,7 +196,7 @@ function decide(
   around: Surroundings,
   early: Logger,
   given: OptionReader,
-  { configPath, loaded, fromVariables = [] }: Source,
+  { configPath, dropped = [], loaded, fromVariables = [] }: Source,
 ): Configuration {
   const defaults = certsDirDefaults(given);
   if (typeof defaults === 'string') {
@@ -214,6 +217,13 @@ function decide(
   const directory = chooseDataDirectory(read, around.environment, configPath);
   if (directory !== undefined && 'error' in directory)
     return refuse(around, early, directory.error);
+  const effective = directory ? read.with('data-dir', directory.path) : read;
+  const unread = [...dropped, ...misspelledVariables(around.environment, read)];
+  const ignored = droppedSettingError(unread, read, directories(effective).dataDir);
+  if (ignored !== undefined) {
+    const added = optionsFromVariables(new Map(), around.environment);
+    return refuse(around, early, withVariableAdvice(ignored, added));
+  }
   const logging = logSettings(read);
   const log = typeof logging === 'string' ? logging : around.openLog(logging);
   if (typeof log === 'string') return refuse(around, early, log);
@@ -227,8 +237,7 @@ function decide(
     return refuse(around, log, withVariableAdvice(complaint, fromVariables));
   log.info('Running: ', { args: maskArguments(around.args) });
   // What etcd finds out when it starts is told in the words for a failed start.
-  const settings =
-    startComplaint(read, log) ?? settle(directory ? read.with('data-dir', directory.path) : read);
+  const settings = startComplaint(read, log) ?? settle(effective);
   if (typeof settings !== 'string') {
     return { kind: 'start', settings, program: programSettings(read, fromVariables), log };
   }

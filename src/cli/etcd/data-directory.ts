@@ -9,7 +9,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { OptionReader } from '../../config/option-reader.js';
 import { quote } from '../command/go-text.js';
-import { withoutStrayCharacters } from '../command/stray-characters.js';
+import { withoutStrayCharacters } from '../../base/stray-characters.js';
 import { expansionsOf } from './shell-expansions.js';
 
 const STANDARD_ROOT = '/var/lib/etcd';

@@ -44,8 +44,6 @@ export function dataOptionsBeside(
   return values;
 }
 
-function meaningOf({ name, type }: (typeof OPTIONS)[number], value: string): unknown {
-  const read = new OptionReader(new Map([[name, value]]));
-  if (type === 'bool') return read.boolean(name);
-  return type === 'duration' ? read.durationMs(name) : value;
+function meaningOf({ name }: (typeof OPTIONS)[number], value: string): unknown {
+  return new OptionReader(new Map([[name, value]])).meaning(name);
 }

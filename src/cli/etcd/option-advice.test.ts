@@ -107,8 +107,8 @@ test('a misspelt name gets the nearest option', async () => {
   for (const typed of ['port', 'jon', 'auto-rpeiarx'])
     assert.equal(hintOf(`--${typed}`), undefined);
   assert.match(await logOf([], { ETCD_AUTO_REPIAR: '1' }), /did you mean ETCD_AUTO_REPAIR\?/);
-  assert.match(await logOf(FILE, {}, 'data_dir: a'), /did you mean data-dir\?/);
-  assert.match(await logOf(FILE, {}, 'cert-file: a'), /mean client-transport-security.cert-file\?/);
+  assert.match(await logOf(FILE, {}, 'snapshot_count: 1'), /did you mean snapshot-count\?/);
+  assert.match(await logOf(FILE, {}, 'cert-file:'), /mean client-transport-security.cert-file\?/);
 });
 
 test("a failure from a site's own variable names it, and the way out", async () => {
@@ -167,7 +167,7 @@ test('a warning names the flags and variables that a file overrides', async () =
   const args = [...FILE, '--data-dir=d', '--raft-read-timeout=9s'];
   const variables = { ETCD_NAME: 'b', ETCD_VERSION: '3', ETCD_CONFIG_FILE: 'f', ETCD_WAL_DIR: '' };
   assert.match(
-    await logOf(args, variables, 'name: a'),
+    await logOf(args, variables, 'data-dir: a'),
     /warn ignoring --data-dir, ETCD_NAME beside/,
   );
   assert.doesNotMatch(await logOf(FILE, {}, 'name: a'), /ignoring/);

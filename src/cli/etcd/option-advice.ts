@@ -2,7 +2,7 @@
 // configuration file.
 
 import { isNearName } from '../../config/option-row.js';
-import { OPTIONS } from '../../config/options.js';
+import { type OptionName, OPTIONS } from '../../config/options.js';
 import { nearestName } from '../command/edit-distance.js';
 import { explainRemoved } from './removed-options.js';
 
@@ -36,11 +36,11 @@ export function unknownKeyAdvice(key: string): string | undefined {
     : `--${nearest} has no key in the configuration file; it is a command-line flag`;
 }
 
-function withDashes(name: string): string {
+export function withDashes(name: string): string {
   return name.toLowerCase().replaceAll('_', '-');
 }
 
-function nearestOption(name: string): string | undefined {
+export function nearestOption(name: string): OptionName | undefined {
   const names = OPTIONS.map((row) => row.name);
   return names.find((option) => isNearName(option, name)) ?? nearestName(name, names);
 }

@@ -12,6 +12,7 @@ const REMOVED: Readonly<Record<string, string>> = {
   proxy: SECOND_PROXY,
   'ca-file': 'use --trusted-ca-file and --client-cert-auth instead',
   'peer-ca-file': 'use --peer-trusted-ca-file and --peer-client-cert-auth instead',
+  config: 'use --config-file instead',
   debug: 'use --log-level=debug instead',
   'log-output': 'use --log-outputs instead',
   'log-package-levels': 'per-package log levels have been removed; use --log-level',

@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { SHELL_EXPANSION } from '../command/stray-characters.js';
+import { SHELL_EXPANSION } from '../../base/stray-characters.js';
 
 /** No path contains it. */
 const UNKNOWN = '\0';

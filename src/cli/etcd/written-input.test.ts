@@ -98,9 +98,9 @@ test('unexpanded shell syntax does not start an empty store beside the data', as
   const starts = async (value, variables) =>
     assert.equal((await start(value, variables)).settings?.member.dataDir, value);
   await starts(path);
-  await starts(inFolder('$HOST'), { HOST: 'b' });
+  assert.match((await start(inFolder('$HOST'), { HOST: 'b' })).words, /^refusing to store data/);
   for (const other of ['new-$(name)', '$(name).new', 'absent/$(name)'])
-    await starts(`${root}/${other}`);
+    assert.match((await start(`${root}/${other}`)).words, /^refusing to store data/);
   mkdirSync(join(inFolder('$HOST'), 'member'), { recursive: true });
   await starts(inFolder('$HOST'));
   assert.match((await start(inFolder('$HOST'))).lines.join(), /stop it and rename that first/);

@@ -6,6 +6,7 @@ import {
   type Document,
   isCollection,
   isMap,
+  isNode,
   isScalar,
   parseAllDocuments,
   type ScalarTag,
@@ -34,8 +35,10 @@ const TOO_DEEP = { complaint: 'the document is nested too deeply' };
 
 interface YamlValue {
   readonly value: unknown;
-  /** A later document has content, which is ignored. */
-  readonly hasMoreDocuments?: true;
+  /** The later documents with content, which are ignored. */
+  readonly laterDocuments?: readonly unknown[];
+  /** The keys that a later key of the same name replaces, as `a.b`, with their values. */
+  readonly replaced?: readonly (readonly [string, unknown])[];
   /** The top-level numbers whose leading zero changes their value. */
   readonly octals?: readonly Octal[];
 }
@@ -77,13 +80,24 @@ export function parseYaml(written: string): YamlResult {
 
 function resultOf(document: Document, others: readonly Document[]): YamlValue {
   const octals = octalsIn(document);
-  const hasContent = ({ contents }: Document): boolean =>
-    (isScalar(contents) ? contents.value : contents) !== null;
+  const laterDocuments = others.map((other) => other.toJS()).filter((value) => value !== null);
+  const replaced = replacedIn(document, document.contents, '');
   return {
     value: document.toJS(),
-    ...(others.some(hasContent) && { hasMoreDocuments: true }),
+    ...(laterDocuments.length > 0 && { laterDocuments }),
+    ...(replaced.length > 0 && { replaced }),
     ...(octals.length > 0 && { octals }),
   };
+}
+
+function replacedIn(document: Document, node: unknown, prefix: string): [string, unknown][] {
+  if (!isMap(node)) return [];
+  const last = new Map(node.items.map((item) => [String(item.key), item]));
+  return node.items.flatMap((item): [string, unknown][] => {
+    const key = prefix + String(item.key);
+    if (last.get(String(item.key)) === item) return replacedIn(document, item.value, `${key}.`);
+    return [[key, isNode(item.value) ? item.value.toJS(document) : null]];
+  });
 }
 
 function octalsIn({ contents }: Document): Octal[] {

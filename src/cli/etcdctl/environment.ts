@@ -13,7 +13,7 @@ import { durationText } from '../../base/quantities.js';
 import { quote } from '../command/go-text.js';
 import type { CommandContext } from './command-context.js';
 import { maskUnknownVariable, maskValue } from '../command/secrets.js';
-import { strayWarning } from '../command/stray-characters.js';
+import { strayWarning } from '../../base/stray-characters.js';
 import { meantFlag } from '../command/suggestions.js';
 
 const PREFIX = 'ETCDCTL_';

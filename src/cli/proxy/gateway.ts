@@ -22,6 +22,9 @@ import { openProxyLog } from './proxy-log.js';
 
 const RETRY_DELAY_MS = 300_000;
 const WILDCARDS = ['0.0.0.0', '::'];
+const UNUSED_CA =
+  '--trusted-ca-file cannot apply: it verifies only the endpoints of --discovery-srv, without --insecure-discovery. ' +
+  'The gateway passes TLS through, so remove the flag, and let the members verify the clients';
 
 export async function startGateway(call: Call): Promise<void> {
   const log = openProxyLog('info');
@@ -32,7 +35,10 @@ export async function startGateway(call: Call): Promise<void> {
     },
   });
   const { flags } = call;
-  const discovered = await discoverMembers(call, { log, host }, flags.text('trusted-ca-file'));
+  const caPath = flags.text('trusted-ca-file');
+  if (caPath !== '' && (flags.text('discovery-srv') === '' || flags.boolean('insecure-discovery')))
+    throw refuse(call.errors, UNUSED_CA);
+  const discovered = await discoverMembers(call, { log, host }, caPath);
   const endpoints =
     discovered?.map(endpointOf) ?? flags.list('endpoints').map((text) => endpointIn(call, text));
   const text = flags.text('listen-addr');

@@ -56,7 +56,21 @@ export function tlsFlagsComplaint(flags: FlagValues): string | undefined {
     return 'cipher suites cannot be configured when only TLS1.3 is enabled';
   }
   const foreign = ciphers.find((suite) => !isCipherSuite(suite));
-  return foreign && `unexpected TLS cipher suite ${quote(foreign)}`;
+  if (foreign) return `unexpected TLS cipher suite ${quote(foreign)}`;
+  return flags.text('client-crl-file') !== '' && flags.text('trusted-ca-file') === ''
+    ? '--client-crl-file cannot keep callers out without --trusted-ca-file; set it to the CA that issues the client certificates, or remove --client-crl-file'
+    : undefined;
+}
+
+/** The validation error if the files for connections to the members would not be used. */
+export function plaintextEndpointsError(
+  flags: FlagValues,
+  endpoints: readonly Endpoint[],
+): string | undefined {
+  const ignored = ['cacert', 'cert', 'key'].filter((name) => flags.text(name) !== '');
+  if (ignored.length === 0 || endpoints.some(({ tls }) => tls !== undefined)) return undefined;
+  const names = ignored.map((name) => `--${name}`).join(', ');
+  return `${names} cannot apply, because the endpoints have only http URLs; use https there, or remove ${names}`;
 }
 
 export function missingCertificate(place: string): string {

@@ -21,6 +21,7 @@ import { discoverMembers, urlsOf } from './discovery.js';
 import {
   endpointReader,
   missingCertificate,
+  plaintextEndpointsError,
   serverTls,
   type TlsPorts,
   tlsFlagsComplaint,
@@ -104,6 +105,8 @@ async function clusterOptions(
     return endpoint;
   });
   if (endpoints.length === 0) throw refuse(call.errors, 'etcdclient: no available endpoints');
+  const plaintext = plaintextEndpointsError(flags, endpoints);
+  if (plaintext !== undefined) throw refuse(call.errors, plaintext);
   const intervalMs = flags.isGiven('dial-keepalive-time')
     ? flags.durationMs('dial-keepalive-time')
     : KEEPALIVE_MS;

@@ -1,6 +1,6 @@
-// Compares the paths that users give, by the rules of the platform and through symbolic links.
+// Compares and inspects the paths that users give, by the rules of the platform and through symbolic links.
 
-import { realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, parse, relative, resolve, sep } from 'node:path';
 
 /** The names that lead from `directory` down to `path`, or undefined if `path` is outside it. */
@@ -15,6 +15,19 @@ export function namesBelow(directory: string, path: string): string[] | undefine
 export function withoutTrailingSeparators(path: string): string {
   const { root } = parse(path);
   return root + path.slice(root.length).replace(sep === '/' ? /\/+$/ : /[\\/]+$/, '');
+}
+
+export function isPresent(path: string): boolean {
+  return existsSync(path);
+}
+
+/** Empty if the directory is missing or unreadable. */
+export function entriesOf(directory: string | URL): string[] {
+  try {
+    return readdirSync(directory);
+  } catch {
+    return [];
+  }
 }
 
 /** Resolves the links in the part of an absolute path that exists. */

@@ -1,7 +1,7 @@
 // Cipher suites by the names that Go and etcd's flags give them, in OpenSSL's.
 //
-// Those of TLS 1.3 cannot be chosen in Go: all of them are always there. So they are here, and
-// count only where no other is named: then TLS 1.2 is left with none.
+// Go cannot choose among those of TLS 1.3, and always offers all of them. Here, naming some of them
+// restricts TLS 1.3 to those. If no other is named, TLS 1.2 is left with none.
 // Source: Go crypto/tls (CipherSuites, InsecureCipherSuites).
 
 const NEWEST = [
@@ -50,6 +50,5 @@ export function isCipherSuite(name: string): boolean {
 /** undefined: whatever OpenSSL takes for safe. */
 export function opensslCiphers(names: readonly string[]): readonly string[] | undefined {
   if (names.length === 0) return undefined;
-  const chosen = names.map((name) => OPENSSL_NAMES.get(name)).filter((name) => name !== undefined);
-  return chosen.length > 0 ? chosen : NEWEST;
+  return names.map((name) => OPENSSL_NAMES.get(name) ?? name);
 }

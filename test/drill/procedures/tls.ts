@@ -20,10 +20,6 @@ import { enforce } from '../violation.js';
 
 export const CERTS_DIR: Flags = { 'certs-dir': 'certs' };
 const TLS_FILES: Flags = {
-  'cert-file': 'certs/server.crt',
-  'key-file': 'certs/server.key',
-  'trusted-ca-file': 'certs/ca.crt',
-  'client-cert-auth': true,
   'peer-cert-file': 'certs/peer.crt',
   'peer-key-file': 'certs/peer.key',
   'peer-trusted-ca-file': 'certs/peer-ca.crt',
@@ -79,13 +75,13 @@ export async function enableTls(world: World, random: Prng): Promise<Commands> {
   ];
 }
 
-/** Doctor's advice: "Use --certs-dir and only https client URLs", with or without the peer URLs. */
+/** Doctor's advice: "Use --certs-dir and only https URLs". */
 export async function enableCertsDir(world: World, random: Prng): Promise<Commands> {
   if (world.hasCertificates) return undefined;
   await createCertificates(world);
   world.sharedFlags = { ...world.sharedFlags, ...CERTS_DIR };
-  world.scheme = { client: 'https', peer: random.chance(1, 2) ? 'https' : 'http' };
-  if (world.scheme.peer === 'https') world.facts.add('--certs-dir changed the peer scheme');
+  world.scheme = { client: 'https', peer: 'https' };
+  world.facts.add('--certs-dir changed the peer scheme');
   return shuffled(random, world.roster).flatMap((host) => [
     install(host),
     ...restart(host, { edit: world.unitOf(host), isRollout: true }),

@@ -131,6 +131,7 @@ describe('the life of certificates', { concurrency: true, timeout: 120_000 }, ()
     const peerUrl = member.peerUrl.replace('http://127.0.0.1', 'https://127.0.0.2');
     await member.start([
       `--certs-dir=${pki.path('members/m1')}`,
+      `--listen-client-urls=${member.clientUrl},${member.clientUrl.replace('http', 'https')}`,
       `--listen-peer-urls=${peerUrl}`,
       `--initial-advertise-peer-urls=${peerUrl}`,
       `--initial-cluster=m1=${peerUrl}`,

@@ -103,8 +103,11 @@ test('--certs-dir expands to flags, or names the mistake', async (t) => {
     assert.match((await tell([dir, flag])).words, message);
   const withFile = (flags, variables, text = 'name: a') =>
     tell(['--config-file=a.yml', ...flags], variables, text);
-  assert.match((await withFile([dir], {})).words, /set certs-dir in a.yml/);
-  assert.match((await withFile([], { ETCD_CERTS_DIR: 'a' })).words, /set certs-dir in a.yml/);
+  assert.match((await withFile([dir], {})).words, /a.yml; set certs-dir in the file/);
+  assert.match(
+    (await withFile([], { ETCD_CERTS_DIR: 'a' })).words,
+    /a.yml; set certs-dir in the file/,
+  );
   const { settings } = await withFile([], {}, `certs-dir: ${pki.path('members/m1')}`);
   assert.deepEqual(
     [...settings.urls.client, ...settings.urls.peer],

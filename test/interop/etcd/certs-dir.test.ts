@@ -183,6 +183,7 @@ describe('certificate directories', { skip, concurrency: true }, () => {
     const member = spawnMember(t, 'a', [
       ...urlFlags('http://127.0.0.1:2579', `http://${HOST}:2580`),
       '--listen-client-urls=http://0.0.0.0:2579',
+      '--listen-metrics-urls=https://127.0.0.1:2581',
       '--auto-tls',
     ]);
     await member.untilLogged(/ready to serve client requests/, WAIT_MS);

@@ -47,12 +47,13 @@ test('a promotion by certificate through a follower says what to do', { skip }, 
   const ca = join(folder, 'ca.pem');
   const cluster = await threeMembersIn(folder, OUR_ETCD);
   t.after(() => cluster.kill9());
-  await cluster.start([`--cert-file=${cert}`, `--key-file=${key}`, `--trusted-ca-file=${ca}`]);
+  await cluster.start();
   const [leader, follower] = cluster.members;
   const secureUrl = `https://127.0.0.1:${await freePort()}`;
   await follower.stop();
   const urls = `--listen-client-urls=${follower.clientUrl},${secureUrl}`;
-  await follower.start([urls, '--client-cert-auth']);
+  const files = [`--cert-file=${cert}`, `--key-file=${key}`, `--trusted-ca-file=${ca}`];
+  await follower.start([urls, ...files, '--client-cert-auth']);
   await cluster.lead(leader.name);
   const etcdctl = (...words: string[]) =>
     promisify(execFile)(join(ROOT, 'bin', 'etcdctl'), [

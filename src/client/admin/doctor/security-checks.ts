@@ -47,7 +47,7 @@ const RULES: readonly Rule[] = [
     kind: 'client',
     applies: exposed('none', 'ignored'),
     message: (names) => `Clients reach ${names} in plaintext on an address other than loopback.`,
-    fix: 'Use --certs-dir and only https client URLs; see "Turn on TLS in a running cluster" in docs/operating/CERTIFICATES.md.',
+    fix: 'Use --certs-dir and only https URLs; see "Turn on TLS in a running cluster" in docs/operating/CERTIFICATES.md.',
   },
   {
     kind: 'peer',

@@ -106,6 +106,8 @@ function explanationOf({ option, yaml }: Row, ours: Answer, theirs: Answer): str
   // A panic, with the same words.
   const cause = ours.words.replace(/^unexpected error setting up cors: /, '');
   if (theirs.code === 2 && ours.code === 1 && theirs.words.endsWith(cause)) return 'O3';
+  const isIgnored = new RegExp(`^--${option.name} (\\S+ )?cannot apply`).test(ours.words);
+  if (isIgnored && !(yaml !== undefined && option.name.endsWith('-crl-file'))) return 'O7';
   if (yaml === undefined) return undefined;
   if (option.type === 'duration' && / cannot unmarshal string /.test(theirs.words)) return 'O4';
   if (option.name.endsWith('-crl-file') && theirs === STARTS) return 'O5';
@@ -146,7 +148,7 @@ test('mistakes are told as the real etcd tells them', options, async () => {
     else explained.set(id, (explained.get(id) ?? 0) + 1);
   });
   assert.equal(wrong.length, 0, wrong.join('\n'));
-  for (const id of ['O1', 'O3', 'O4', 'O5', 'O6']) {
+  for (const id of ['O1', 'O3', 'O4', 'O5', 'O6', 'O7']) {
     assert.ok(explained.has(id), `${id} does not occur any more`);
     assert.ok(DIFFERENCES.includes(id), `test/interop/differences.yaml has no row ${id}`);
   }

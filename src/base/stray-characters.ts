@@ -1,6 +1,6 @@
 // Detects characters that reach a flag or variable by accident: from a file with CRLF line ends, from
 // `docker run --env-file`, which keeps quotes, or from systemd's EnvironmentFile, which keeps a comment
-// after a value. Neither interprets shell syntax. These are legal in paths and names, so the value is used as given.
+// after a value. Neither interprets shell syntax. These are legal in paths and names, so a value is never corrected.
 
 /** After a closing quote, systemd drops the space before a comment. `etcd#2` is a name. */
 const COMMENT = /(\s(#|\/\/)|\/\/\s|#(?!\d)|;).*/s;
@@ -15,7 +15,7 @@ const SECRET = /password|user/i;
 
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/\r/, 'contains a carriage return; save the file that sets it with LF line ends'],
-  [/^["'“‘].*["'”’]$/s, 'includes literal quotes; remove them'],
+  [/^["'“‘]|["”]$/, 'includes literal quotes; remove them'],
   [/\s[#;]|#\s/, 'includes a comment; move it to a line of its own'],
   [/^\s|\s$/, 'starts or ends with whitespace; remove it'],
   [LIKELY_SHELL_SYNTAX, 'includes shell syntax that nothing has expanded; write out the value'],
