@@ -19,6 +19,7 @@ import { findOracles, skipWithout } from '../../harness/oracles.js';
 /** The container's address, where a published port leads. */
 const ADDRESS = '10.0.0.2';
 const OUTSIDE = `http://${ADDRESS}:2379`;
+const PUBLISHED = { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379' };
 const skip = skipWithoutImages();
 // Building may download, so it comes before the network is cut off.
 const [image, nonroot] = skip ? [] : [buildImage(), buildImage('nonroot')];
@@ -71,8 +72,40 @@ async function assertHealthy(container: Container): Promise<void> {
   assert.equal(status, 0, stdout + stderr);
 }
 
+test(
+  'the default command listens on localhost, and its advice opens the port',
+  options,
+  async (t) => {
+    const closed = await serving(t);
+    await call('put', 'http://127.0.0.1:2379');
+    await assert.rejects(call('put'), /fetch failed/);
+    await assertHealthy(closed);
+    const [, name, value] = /set (ETCD_\w+)=([^"]+)/.exec(closed.log);
+    await closed.stop();
+    await serving(t, { env: { [name]: value } });
+    await call('put');
+  },
+);
+
+test("the tutorials' command, with certificates and no URLs, serves https", options, async (t) => {
+  const mounts = [volume(t, '/pki')];
+  const ca = new Authority(temporaryFolder(t, 'ca'));
+  const extensions = ['subjectAltName=DNS:localhost,IP:127.0.0.1'];
+  const { cert, key } = ca.issue('server', { subject: '/CN=node', extensions });
+  run(`cd ${mounts[0].source} && cp ${cert} crt && cp ${key} key && cp ${ca.cert} ca`);
+  const flags = ['cert-file=/pki/crt', 'key-file=/pki/key', 'trusted-ca-file=/pki/ca'];
+  const sides = ['--', '--peer-'].flatMap((prefix) =>
+    [...flags, 'client-cert-auth'].map((flag) => prefix + flag),
+  );
+  const container = await serving(t, { command: ['etcd', ...sides], mounts });
+  await assert.rejects(call('put', 'http://127.0.0.1:2379'), /fetch failed/);
+  const tls = ['--cacert=/pki/ca', '--cert=/pki/crt', '--key=/pki/key'];
+  const { stdout } = await container.exec(['etcdctl', ...tls, 'member', 'list']);
+  assert.match(stdout, /https:..localhost:2380, https:..localhost:2379/);
+});
+
 test('the default command serves a published port', options, async (t) => {
-  const container = await serving(t, { dropsCapabilities: true });
+  const container = await serving(t, { env: PUBLISHED, dropsCapabilities: true });
   await call('put');
   await assertHealthy(container);
   assert.equal(fs.readFileSync(`/proc/${container.pid}/comm`, 'utf8'), 'etcd\n');
@@ -89,7 +122,7 @@ test('the default command serves a published port', options, async (t) => {
 
 test('the non-root variant, with a read-only root', options, async (t) => {
   const mounts = [volume(t, '/var/lib/etcd', '1000:1000')];
-  const container = await serving(t, { mounts, readOnlyRoot: true }, nonroot);
+  const container = await serving(t, { env: PUBLISHED, mounts, readOnlyRoot: true }, nonroot);
   await call('put');
   await assertHealthy(container);
   assert.equal(fs.statSync(join(mounts[0].source, 'default.etcd')).uid, 1000);
@@ -210,7 +243,7 @@ test('volumes of other images', { ...options, skip: skip || skipWithout(go) }, a
   server.kill();
   await once(server, 'exit');
   const opens = async (t: TestContext, from = image): Promise<void> => {
-    const container = await serving(t, { mounts }, from);
+    const container = await serving(t, { env: PUBLISHED, mounts }, from);
     await assertHasKey();
     assert.equal(await container.stop(), 0);
   };
@@ -246,7 +279,7 @@ test('the health check fails until the member serves', options, async (t) => {
 
 test('every program ends on a signal as PID 1', options, async (t) => {
   const mounts = [volume(t, '/data')];
-  const server = await serving(t, { mounts, env: { ETCD_DATA_DIR: '/data' } });
+  const server = await serving(t, { mounts, env: { ...PUBLISHED, ETCD_DATA_DIR: '/data' } });
   await call('put');
   run(`mkfifo ${mounts[0].source}/fifo`);
   const rows: [command: string, started: RegExp | undefined, NodeJS.Signals, status: number][] = [
