@@ -1,7 +1,7 @@
 # docs/deploying/HELM.md explains installation, scaling and recovery.
 # Unknown names are rejected. The chart accepts and ignores "global" and "enabled", which parent charts set.
 
-# The objects are named after the release. As a dependency, set one of these before the installation.
+# The objects are named after the release. As a dependency, the chart requires one of these.
 # Names them RELEASE-nameOverride.
 nameOverride: ''
 # Replaces the whole name.
@@ -75,6 +75,10 @@ autoDefragRatio: 0.5
 # A member with damaged files recovers from the others. Its volume needs space for a second database.
 autoRepair: false
 
+# The chart requires protection for each port: TLS or the network policy for peers, and one of those or
+# auth.rootSecret for clients. This value says that every pod is meant to have access wherever that is missing.
+allowOpenPorts: false
+
 # Names of secrets with tls.crt, tls.key and ca.crt. Each one enables mutual TLS.
 tls:
   serverSecret: ''
@@ -85,7 +89,8 @@ tls:
 networkPolicy:
   # Only members can reach the peer port.
   enabled: false
-  # The "from" lists of a NetworkPolicy, for the other two ports. An empty list allows every source.
+  # The "from" lists of a NetworkPolicy, for the other two ports. clientFrom is required.
+  # An empty metricsFrom closes that port. With allowOpenPorts, an empty list allows every source.
   clientFrom: []
   metricsFrom: []
   # Lets members reach each other and DNS where another policy denies egress. In any other namespace,
@@ -94,6 +99,7 @@ networkPolicy:
 
 auth:
   # A secret whose entry "password" is root's password. A new cluster enables authentication with it.
+  # Unless allowOpenPorts is set, a voter whose data has authentication off keeps its client port closed.
   rootSecret: ''
   # A secret with the username and password of a root user, with which new members join. Defaults to root and rootSecret.
   joinSecret: ''

@@ -39,7 +39,7 @@ test('the standalone executables need no Node', async (t) => {
     const checked = run('sha256sum', ['--check', '--strict', 'SHA256SUMS'], bin).trim().split('\n');
     assert.deepEqual(checked.sort(), files.map((name) => `${name}: OK`).sort());
     const helm = findCondaProgram('helm', 'kubernetes-helm=4.2.0') ?? 'helm';
-    const args = ['template', 'db', chart, '--set=image.repository=etcd-ts'];
+    const args = ['template', 'db', chart, '--set=image.repository=etcd-ts,allowOpenPorts=true'];
     assert.ok(run(helm, args, bin).includes(`etcd-ts:${MANIFEST.version}`));
   });
   await t.test('the executables embed a supported LTS, and no source map', () => {

@@ -13,13 +13,13 @@ import { Client } from '../../../src/client/client.js';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
-import { CHART, CHART_1_0_0 } from '../deployment/helm/helm.js';
+import { CHART, CHART_1_0_0, OPEN } from '../deployment/helm/helm.js';
 import { commandsOf } from '../deployment/helm/page-commands.js';
 
 type Shell = (commands: string) => Promise<string>;
 
 const node = process.env.ON_CHART_NODE ? undefined : await import('./chart-node.js');
-const UPGRADE = `helm upgrade db ${CHART} --reuse-values`;
+const UPGRADE = `helm upgrade db ${CHART} --reuse-values --set ${OPEN}`;
 const ROLLOUT = 'kubectl rollout status statefulset/db';
 const RECOVER = commandsOf('HELM.md', 'Recover from quorum loss');
 const CHECKS = {
@@ -121,7 +121,7 @@ async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
 
 async function checkAutoReplace(sh: Shell): Promise<void> {
   await sh(`kubectl create secret generic db-root --from-literal=password=secret
-    helm install db ${CHART} -f $VALUES --set voters.autoReplace=true,auth.rootSecret=db-root
+    helm install db ${CHART} -f $VALUES --set ${OPEN},voters.autoReplace=true,auth.rootSecret=db-root
     ${ROLLOUT}`);
   await etcdctl(sh, 'db-1', 'put key kept');
   const members = async () => (await etcdctl(sh, 'db-1', 'member list')).split('\n');
@@ -149,7 +149,7 @@ async function checkAutoReplace(sh: Shell): Promise<void> {
 }
 
 async function checkRecovery(sh: Shell): Promise<void> {
-  await sh(`helm install db ${CHART} -f $VALUES && ${ROLLOUT}`);
+  await sh(`helm install db ${CHART} -f $VALUES --set ${OPEN} && ${ROLLOUT}`);
   await etcdctl(sh, 'db-1', 'put key saved');
   await etcdctl(sh, 'db-1', 'snapshot save /tmp/backup.db');
   await etcdctl(sh, 'db-1', 'put key survived');

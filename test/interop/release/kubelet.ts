@@ -127,7 +127,7 @@ test('on a kubelet', async (t) => {
       kubectl('label namespace chart pod-security.kubernetes.io/enforce=restricted');
       const chart = `db oci://${repository}/charts/etcd-ts --version=${version} --namespace=chart`;
       const values = [
-        `image.repository=${repository}`,
+        `image.repository=${repository},allowOpenPorts=true`,
         'voters.antiAffinity=preferred,voters.cpu=100m,voters.memoryMiB=512',
         'replicas.count=1,replicas.cpu=100m,replicas.memoryMiB=512',
       ];

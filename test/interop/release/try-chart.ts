@@ -2,7 +2,7 @@
 // node, and stops when that script is deleted. Usage, as root:
 //
 //   node dist/test/interop/release/try-chart.js /tmp/on-node &
-//   /tmp/on-node helm install db packaging/helm/etcd-ts -f /run/values.json
+//   /tmp/on-node helm install db packaging/helm/etcd-ts -f /run/values.json --set allowOpenPorts=true
 
 import assert from 'node:assert/strict';
 import { existsSync, readlinkSync, writeFileSync } from 'node:fs';

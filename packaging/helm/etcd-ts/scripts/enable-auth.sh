@@ -1,5 +1,6 @@
-# Precedes start.sh if auth.rootSecret is set. A new cluster first runs without its client and metrics
-# ports, so that no client connects and no pod is ready until the first voter has enabled authentication.
+# Precedes start.sh if auth.rootSecret is set. The member first runs without its client and metrics ports, so
+# that no client connects and no pod is ready while authentication is off. In a new cluster, the first voter
+# enables it. In existing data that would lock clients out, so the member waits for the operator.
 
 check_root_password() {
   case $CHART_ROOT_PASSWORD in
@@ -11,42 +12,70 @@ check_root_password() {
   exit 1
 }
 
-socket=unix:///tmp/bootstrap.sock
+socket=/tmp/bootstrap.sock
 local_etcdctl() {
-  env -i PATH="$PATH" /usr/local/bin/etcdctl --endpoints="$socket" "$@" 2>&1
+  env -i PATH="$PATH" /usr/local/bin/etcdctl --endpoints="unix://$socket" "$@" 2>&1
 }
 
-# The setup ends at auth revision 4. A higher one means that an operator has changed something since.
-is_auth_settled() {
-  status=$(local_etcdctl auth status) || true
-  case $status in
-    *'Status: true'*) return 0 ;;
-    *'AuthRevision: '*) [ "${status##*: }" -gt 4 ] ;;
-    *) return 1 ;;
-  esac
+# Prints 401 if authentication is on, and 200 if it is off. Unlike `etcdctl auth status`, it needs no quorum.
+session_status() {
+  node -e '
+    const request = { socketPath: process.argv[1], path: "/console/session", timeout: 5000 };
+    const end = (status) => process.stdout.write(String(status), () => process.exit());
+    http.get(request, ({ statusCode }) => end(statusCode)).on("error", () => end(0)).on("timeout", () => end(0));
+  ' "$socket"
+}
+
+# Takes one step of the setup. It ends at auth revision 4, so a higher one means that an operator has taken over.
+continue_setup() {
+  status=$(local_etcdctl auth status) || return 1
+  case $status in *'Status: false'*) ;; *) return 1 ;; esac
+  if [ "${status##*: }" -gt 4 ]; then
+    rm "$auth_pending"
+  elif [ "$ordinal" = 0 ]; then
+    # printf is a shell builtin. Hashing can be slow. The last line resumes an interrupted setup.
+    printf '%s\n' "$CHART_ROOT_PASSWORD" |
+      local_etcdctl auth setup --interactive=false --command-timeout=45s ||
+      { local_etcdctl user grant-role root root && local_etcdctl auth enable; }
+  else
+    return 1
+  fi
+}
+
+report_open_data() {
+  echo "auth.rootSecret is set, but authentication is off in this data, so the client port stays closed"
+  echo "create the users that your clients need, and enter the secret's password in:" \
+    "kubectl exec -it -n $NAMESPACE $POD_NAME -- /usr/local/bin/etcdctl --endpoints=unix://$socket auth setup"
+  echo "to serve without authentication, upgrade with allowOpenPorts=true, and delete this pod"
 }
 
 # Takes the member's flags.
-enable_auth() {
-  check_root_password
-  echo "the client port stays closed until ${POD_NAME%-*}-0 has enabled authentication"
-  rm -f "${socket#unix://}"
-  etcd "$@" --listen-client-urls="$socket" --listen-metrics-urls= &
+await_auth() {
+  if [ -e "$auth_pending" ]; then
+    check_root_password
+    echo "the client port stays closed until ${POD_NAME%-*}-0 has enabled authentication"
+  fi
+  rm -f "$socket" "$socket.tls"
+  urls=unix://$socket
+  # etcd refuses TLS settings that no listener uses.
+  case $CLIENT_URL in https:*) urls=$urls,unixs://$socket.tls ;; esac
+  etcd "$@" --listen-client-urls="$urls" --listen-metrics-urls= &
   member=$!
   trap 'kill "$member"; wait "$member"; exit 143' TERM
-  until is_auth_settled; do
+  has_reported=false
+  while [ -e "$auth_pending" ] || [ "${CHART_REQUIRES_AUTH-}" ]; do
     kill -0 "$member" 2>/dev/null || { wait "$member"; exit 1; }
-    case $ordinal,$status in
-      0,*'Status: false'*)
-        # printf is a shell builtin. Hashing can be slow. The last line resumes an interrupted setup.
-        printf '%s\n' "$CHART_ROOT_PASSWORD" |
-          local_etcdctl auth setup --interactive=false --command-timeout=45s ||
-          { local_etcdctl user grant-role root root && local_etcdctl auth enable; } || sleep 1
-        ;;
-      *) sleep 1 ;;
-    esac
+    session=$(session_status)
+    [ "$session" != 401 ] || break
+    if [ -e "$auth_pending" ]; then
+      ! continue_setup || continue
+    elif [ "$session,$has_reported" = 200,false ]; then
+      report_open_data
+      has_reported=true
+    fi
+    sleep 1
   done
-  rm "$auth_pending"
+  rm -f "$auth_pending"
   kill "$member"
   wait "$member" || true
   trap - TERM

@@ -34,5 +34,8 @@ if [ "$replace" = false ] && [ "$ordinal" -lt "$INITIAL_VOTERS" ]; then
 else
   set -- --join="$JOIN_ENDPOINTS" --join-replace="$replace" "$@"
 fi
-[ ! -e "$auth_pending" ] || enable_auth "$@"
+# A joining member copies the data of voters that have passed this check.
+if [ -e "$auth_pending" ] || { [ "${CHART_REQUIRES_AUTH-}" ] && [ -e /var/lib/etcd/data/member ]; }; then
+  await_auth "$@"
+fi
 exec etcd "$@"

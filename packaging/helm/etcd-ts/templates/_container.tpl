@@ -69,6 +69,10 @@ env:
   # Not ETCD_ROOT_PASSWORD, because etcd warns of unknown ETCD_ variables.
   - name: CHART_ROOT_PASSWORD
     valueFrom: {{ $password }}
+  {{- if and (eq $role "voter") (include "etcd-ts.requiresAuth" $) }}
+  - name: CHART_REQUIRES_AUTH
+    value: "true"
+  {{- end }}
   {{- if not $values.auth.joinSecret }}
   - name: ETCD_JOIN_USER
     value: root

@@ -126,6 +126,10 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,42}[a-z0-9])?$" $fullname) }}
   {{- fail (printf "the name %q must start with a letter, end with a letter or digit, and have at most 44 lower-case letters, digits and hyphens: change the release name, nameOverride or fullnameOverride" $fullname) }}
 {{- end }}
+{{- $prefix := include "etcd-ts.valuePrefix" . }}
+{{- if and $prefix (not (or .Values.nameOverride .Values.fullnameOverride)) }}
+  {{- fail (printf "as a dependency, the chart needs a name of its own, because its Service %s could replace the parent's: set %snameOverride=etcd for a new installation, or %sfullnameOverride=%s to keep an installed cluster" $fullname $prefix $prefix $fullname) }}
+{{- end }}
 {{- if lt $count $initial }}
   {{- fail "voters.initial exceeds voters.count: lower it for a new cluster, or set it to 0 for a running one" }}
 {{- end }}
@@ -197,4 +201,5 @@ http{{ if (first .).Values.tls.peerSecret }}s{{ end }}://{{ last . }}:{{ (first 
     {{- fail "restore.revision and restore.time cannot be combined" }}
   {{- end }}
 {{- end }}
+{{- include "etcd-ts.checkAccess" . }}
 {{- end }}

@@ -105,8 +105,10 @@ spec:
         - {{ printf "--%s=%s" $name (include "etcd-ts.text" $value) | quote }}
         {{- end }}
         {{- end }}
-        {{- with int64 $restore.bumpRevision }}
-        - --bump-revision={{ . }}
+        {{- if not $variables.BUMP_FROM_CLOCK }}
+        - --bump-revision={{ int64 $restore.bumpRevision }}
+        {{- end }}
+        {{- if int64 $restore.bumpRevision }}
         - --mark-compacted
         {{- end }}
         {{- if $backup.keySecret }}

@@ -1,5 +1,5 @@
 {{/*
-Refuses an upgrade that would stop the running cluster. Takes a list of the root context and the
+Refuses an upgrade that would stop the running cluster or cut its clients off. Takes a list of the root context and the
 checksum of the voters' new pod template. Without a cluster, as in `helm template`, lookup finds nothing.
 */}}
 {{- define "etcd-ts.checkUpgrade" -}}
@@ -32,10 +32,10 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
       {{- end }}
     {{- end }}
   {{- end }}
-  {{- $checks := list "peerUrl" }}
+  {{- $checks := list "peerUrl" "metrics" }}
   {{- /* Without a ready voter there is no quorum to lose, and the upgrade may be the repair. */}}
   {{- if $state.ready }}
-    {{- $checks = concat $checks (list "peerCa" "bootstrap" "scale" "restart") }}
+    {{- $checks = concat $checks (list "peerCa" "bootstrap" "scale" "restart" "auth") }}
   {{- end }}
   {{- range $checks }}
     {{- include "etcd-ts.refuse" (list $ (include (print "etcd-ts.check." .) $state)) }}
@@ -143,5 +143,36 @@ state of the lower ones. The gate is on by default in Kubernetes 1.35.0 to 1.35.
 {{- if and .restarts $down (not $startsRecovery) (le (sub $count (add1 (len $down))) (div $count 2)) }}
   it restarts the voters while {{ join " and " $down }} {{ if eq (len $down) 1 }}is{{ else }}are{{ end }} not ready, which can lose the quorum.
   Repair or replace that voter first: an upgrade that changes only voters.replace restarts nothing.
+{{- end }}
+{{- end }}
+
+{{- define "etcd-ts.check.auth" }}
+{{- $ := .root }}
+{{- $prefix := include "etcd-ts.valuePrefix" $ }}
+{{- $live := toJson .live.spec.template }}
+{{- if and (include "etcd-ts.requiresAuth" $) (not (contains "CHART_REQUIRES_AUTH" $live)) }}
+{{- /* Otherwise the rollout stops at the first voter that finds authentication off, and the others keep serving. */}}
+{{- if not (contains "CHART_ROOT_PASSWORD" $live) }}
+  auth.rootSecret does not enable authentication in a running cluster, and a voter without it keeps its client port closed.
+  Add {{ $prefix }}allowOpenPorts=true to this upgrade, create the clients' users, run etcdctl auth setup, and then clear that value.
+{{- else if eq (int .live.spec.replicas) 1 }}
+  the only voter keeps its client port closed if authentication is off. Run
+  "kubectl exec -n {{ $.Release.Namespace }} {{ .name }}-0 -- etcdctl auth status". If it is on, skip the checks.
+  Otherwise run etcdctl auth setup first, or set {{ $prefix }}allowOpenPorts=true.
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "etcd-ts.check.metrics" }}
+{{- $ := .root }}
+{{- $prefix := include "etcd-ts.valuePrefix" $ }}
+{{- $policy := $.Values.networkPolicy | default dict }}
+{{- if and $policy.enabled (not (or $policy.metricsFrom $.Values.allowOpenPorts)) }}
+{{- range lookup "networking.k8s.io/v1" "NetworkPolicy" $.Release.Namespace .name | dig "spec" "ingress" list }}
+{{- if and (not .from) (contains "metrics" (toJson .ports)) }}
+  the network policy would close the metrics port, which is open to every pod now.
+  List its scrapers in {{ $prefix }}networkPolicy.metricsFrom, or skip the checks if it has none.
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -14,7 +14,7 @@ import { MemberProcess } from '../../../harness/member-process.js';
 import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
 import { outputOf } from '../../../harness/program-output.js';
 import { requireTool } from '../../../harness/required-tools.js';
-import { CHART, CHART_0_2_0, CHART_0_6_0 } from './helm.js';
+import { CHART, CHART_0_2_0, CHART_0_6_0, OPEN } from './helm.js';
 import { commandsOf, KUBECTL } from './page-commands.js';
 import type { Manifest } from './running-pod.js';
 
@@ -25,7 +25,7 @@ const HELMS = ['3.19.0', '4.2.0'].map((version) => ({
   program: findCondaRelease('helm', `kubernetes-helm=${version}`),
 }));
 const IMAGE = '--set image.repository=etcd-ts';
-const UPGRADE = `helm upgrade db ${CHART} --reuse-values`;
+const UPGRADE = `helm upgrade db ${CHART} --reuse-values --set ${OPEN}`;
 const skip =
   requireTool(
     'Helm 3 and 4',
@@ -87,13 +87,16 @@ function selectedBy(sh: Shell, selector: Record<string, string>): string[] {
 function checkDependency(sh: Shell): void {
   assert.match(sh(commandsOf('HELM.md', 'Use as a dependency')), /Voters: http:..shop-etcd\./);
   sh(`echo "  - {name: etcd-ts, alias: locks, version: '*'}" >> shop/Chart.yaml`);
-  const upgrade = 'helm upgrade shop ./shop --set locks.image.repository=etcd-ts';
+  const upgrade =
+    'helm upgrade shop ./shop --set locks.image.repository=etcd-ts,locks.allowOpenPorts=true';
   sh(`${upgrade},locks.fullnameOverride=locks`);
   for (const workload of ['Deployment/shop', 'StatefulSet/shop-etcd', 'StatefulSet/locks']) {
     const { selector } = get(sh, `service ${workload.split('/')[1]}`).spec;
     assert.deepEqual(selectedBy(sh, selector), [workload]);
   }
-  assert.throws(() => sh(upgrade), /StatefulSet locks would be replaced by shop,/);
+  assert.throws(() => sh(`${upgrade},locks.nameOverride=a`), /locks would be replaced by shop-a,/);
+  const unnamed = upgrade.replace('upgrade shop', 'install other');
+  assert.throws(() => sh(unnamed), /as a dependency, the chart needs a name of its own/);
 }
 
 function checkOldReleases(sh: Shell): void {
@@ -101,6 +104,7 @@ function checkOldReleases(sh: Shell): void {
   for (const old of [CHART_0_2_0, CHART_0_6_0]) {
     sh(`helm install db ${old} ${IMAGE},replicas.count=1`);
     const before = objects();
+    assert.throws(() => sh(`helm upgrade db ${CHART} --reuse-values`), /set allowOpenPorts=true/);
     assert.throws(() => sh(`${UPGRADE} --set nameOverride=etcd`), /Set fullnameOverride=db\./);
     assert.match(sh(UPGRADE), /reach the peer port.*Nothing compacts/s);
     assert.equal(objects(), before);
@@ -119,7 +123,7 @@ function checkApply(sh: Shell): void {
   const values = `${IMAGE},replicas.count=2,backup.url=s3://b,auth.rootSecret=a,tls.peerSecret=p`;
   sh(`helm template db ${CHART_0_6_0} ${values} > all.yaml && kubectl apply ${flags}`);
   for (const more of ['networkPolicy.enabled=true', 'recovery.id=20270101,voters.initial=0']) {
-    const template = `helm template db ${CHART} ${values},${more}`;
+    const template = `helm template db ${CHART} ${values},${OPEN},${more}`;
     const text = sh(`${template} | tee all.yaml`);
     assert.equal(sh(`${template} --is-upgrade --kube-version=1.30.0`), text);
     sh(`kubectl apply ${flags}`);
@@ -146,8 +150,8 @@ function assertStored(live: Manifest, rendered: Manifest, path: string): void {
 }
 
 function checkPolicy(sh: Shell): void {
-  sh(`helm install other ${CHART} ${IMAGE}`);
-  sh(`helm install db ${CHART} ${IMAGE},replicas.count=1,networkPolicy.enabled=true \
+  sh(`helm install other ${CHART} ${IMAGE},${OPEN}`);
+  sh(`helm install db ${CHART} ${IMAGE},${OPEN},replicas.count=1,networkPolicy.enabled=true \
     --set 'networkPolicy.clientFrom[0].podSelector.matchLabels.app=shop'`);
   const { items } = get(sh, 'networkpolicies');
   assert.equal(items.length, 1);
@@ -179,6 +183,11 @@ function checkPolicy(sh: Shell): void {
       { to: [{ namespaceSelector: openShift }], ports: dns(5353) },
     ],
   });
+
+  const close = `helm upgrade db ${CHART} --reuse-values --set allowOpenPorts=false`;
+  assert.throws(() => sh(close), /would close the metrics port.*networkPolicy.metricsFrom/);
+  sh(`${close} --set 'networkPolicy.metricsFrom[0].podSelector.matchLabels.app=prometheus'`);
+  assert.ok(get(sh, 'networkpolicy db').spec.ingress.every(({ from }) => from.length === 1));
 }
 
 /** Only for discovery: OpenShift's admission does not run. */
@@ -201,7 +210,7 @@ function checkOpenShift(sh: Shell): void {
     sh('kubectl get statefulsets -o yaml').match(/(runAsUser|runAsGroup|fsGroup): \d+/g);
   const workaround = '{"runAsUser":null,"runAsGroup":null,"fsGroup":null}';
   sh(`helm install db ${CHART_0_6_0} ${IMAGE} --set-json 'podSecurityContext=${workaround}'`);
-  sh(`helm install new ${CHART} ${IMAGE},replicas.count=1`);
+  sh(`helm install new ${CHART} ${IMAGE},${OPEN},replicas.count=1`);
   sh(UPGRADE);
   sh(UPGRADE);
   assert.equal(ids(), null);

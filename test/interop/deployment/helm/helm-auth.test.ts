@@ -13,7 +13,7 @@ import { MemberProcess } from '../../../harness/member-process.js';
 import { findInteropProgram, skipWithout } from '../../../harness/oracles.js';
 import { enterOwnNamespaces } from '../../../harness/own-namespaces.js';
 import { requireTool } from '../../../harness/required-tools.js';
-import { CHART, skipWithoutHelm } from './helm.js';
+import { CHART, OPEN, skipWithoutHelm } from './helm.js';
 import { Release } from './helm-release.js';
 import { KubernetesCluster } from './kubernetes-cluster.js';
 import { commandsOf, KUBECTL, runCommands } from './page-commands.js';
@@ -27,6 +27,7 @@ const PATIENT = [
   'extraEnv[1].name=ETCDCTL_COMMAND_TIMEOUT,extraEnv[1].value=30s',
 ].join();
 const SINGLE = `voters.count=1,voters.initial=1,voters.minReadySeconds=0,${PATIENT}`;
+const POLICY = 'networkPolicy.enabled=true,networkPolicy.clientFrom[0].podSelector.matchLabels.a=b';
 const GO_36 = findInteropProgram('etcd-3.6-early');
 
 const skip =
@@ -43,6 +44,7 @@ test('the chart with authentication', { skip, concurrency: true }, async (t) => 
   await Promise.all([
     t.test('the first install, and later operations', () => testInstall(cluster)),
     t.test('bad passwords, and changes by an operator', () => testOperatorChanges(cluster)),
+    t.test('existing data without authentication', () => testOpenData(cluster)),
     t.test("the move from Bitnami's chart", (t) => testMove(t, cluster)),
   ]);
 });
@@ -140,7 +142,7 @@ async function testInstall(cluster: KubernetesCluster): Promise<void> {
 
 async function testOperatorChanges(cluster: KubernetesCluster): Promise<void> {
   const db = await Release.create(cluster, 'changes');
-  const install = () => db.install(CHART, SINGLE, 'auth.rootSecret=root');
+  const install = () => db.install(CHART, SINGLE, POLICY, 'auth.rootSecret=root');
   await setSecret(db, 'POST', 'root', { password: '' });
   await assert.rejects(install(), { stderr: /"password" of the secret root is missing or empty/ });
   await setSecret(db, 'PUT', 'root', { password: 'echoed\n' });
@@ -162,6 +164,8 @@ async function testOperatorChanges(cluster: KubernetesCluster): Promise<void> {
   await db.upgrade('quotaMiB=1024');
   await db.untilRolledOut();
   await assert.rejects(db.exec('db-0', 'etcdctl', 'get', 'key'), /authentication failed/);
+  await db.upgrade(OPEN);
+  await db.untilRolledOut();
   await db.exec('db-0', 'etcdctl', '--user=root:new', 'auth', 'disable');
   await restart();
   assert.equal(await anonymous(db, 'get', 'key'), 'key\nkept');
@@ -177,7 +181,7 @@ async function testOperatorChanges(cluster: KubernetesCluster): Promise<void> {
   await eventually(async () => {
     assert.deepEqual((await db.call('GET', 'persistentvolumeclaims')).items, []);
   });
-  await db.install(CHART, SINGLE);
+  await db.install(CHART, SINGLE, OPEN);
   await db.untilRolledOut();
   await db.upgrade('auth.rootSecret=root');
   await db.untilRolledOut();
@@ -187,6 +191,38 @@ async function testOperatorChanges(cluster: KubernetesCluster): Promise<void> {
   await restart();
   await assert.rejects(anonymous(db, 'get', 'key'), /user name is empty/);
   await db.exec('db-0', 'etcdctl', 'get', 'key');
+  await db.helm(['uninstall', 'db']);
+}
+
+async function testOpenData(cluster: KubernetesCluster): Promise<void> {
+  const db = await Release.create(cluster, 'open');
+  await setSecret(db, 'POST', 'root', { password: PASSWORD });
+  await db.install(CHART, SINGLE, POLICY);
+  await db.untilRolledOut();
+  await anonymous(db, 'put', 'key', 'kept');
+  await assert.rejects(db.upgrade('auth.rootSecret=root'), { stderr: /Add allowOpenPorts=true/ });
+  await db.upgrade('auth.rootSecret=root', OPEN);
+  await db.untilRolledOut();
+  await assert.rejects(
+    db.upgrade('allowOpenPorts=false,networkPolicy.metricsFrom[0].ipBlock.cidr=10.0.0.0/8'),
+    {
+      stderr: /the only voter keeps its client port closed/,
+    },
+  );
+
+  // No upgrade check sees a new installation on the old volume.
+  await db.helm(['uninstall', 'db']);
+  await eventually(() => assert.deepEqual(db.pods(), []));
+  const stopObserving = observe(db);
+  await db.install(CHART, SINGLE, POLICY, 'auth.rootSecret=root');
+  await db.untilLogged('db-0', /authentication is off in this data.* auth setup\n/s);
+  assert.equal(db.pod('db-0').isReady, false);
+  const [, command] = /kubectl exec -it -n open db-0 -- (.*)/.exec(db.pod('db-0').log);
+  const setup = `echo "$CHART_ROOT_PASSWORD" | ${command} --interactive=false`;
+  await db.exec('db-0', 'sh', '-c', setup);
+  await db.untilRolledOut();
+  assert.equal(await db.exec('db-0', 'etcdctl', 'get', 'key'), 'key\nkept');
+  assert.equal(stopObserving().writes, 0);
   await db.helm(['uninstall', 'db']);
 }
 

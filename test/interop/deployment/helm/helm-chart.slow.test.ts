@@ -14,6 +14,7 @@ import {
   CHART_0_8_0,
   CHART_1_0_0,
   helm,
+  OPEN,
   skipWithoutHelm as skip,
 } from './helm.js';
 import type { Manifest } from './running-pod.js';
@@ -39,7 +40,8 @@ const EVERYTHING = [
 ];
 
 async function render(values: readonly string[], chart = CHART): Promise<Manifest[]> {
-  const text = await helm(['template', 'db', chart], [IMAGE, ...values]);
+  const access = chart === CHART_0_2_0 ? [] : [OPEN];
+  const text = await helm(['template', 'db', chart], [IMAGE, ...access, ...values]);
   return parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
 }
 
@@ -52,14 +54,14 @@ async function voters(...values: string[]): Promise<Manifest> {
 }
 
 async function notes(...values: string[]): Promise<string> {
-  const text = await helm(['install', 'db', CHART, '--dry-run=client'], [IMAGE, ...values]);
+  const text = await helm(['install', 'db', CHART, '--dry-run=client'], [IMAGE, OPEN, ...values]);
   return text.slice(text.indexOf('\nNOTES:'));
 }
 
 test('the chart passes helm lint and rejects unsafe values', { skip }, async () => {
   for (const values of [[], [...EVERYTHING, RESTORE]]) {
     assert.match(
-      await helm(['lint', '--strict', CHART], [IMAGE, ...values]),
+      await helm(['lint', '--strict', CHART], [IMAGE, OPEN, ...values]),
       /0 chart\(s\) failed/,
     );
   }
@@ -89,6 +91,44 @@ test('the chart passes helm lint and rejects unsafe values', { skip }, async () 
   ] as const) {
     await assert.rejects(render([value]), { stderr });
   }
+});
+
+test('each port needs protection, or the value that says it is open', { skip }, async () => {
+  const closed = (values: string) => render(['allowOpenPorts=false', values]);
+  const [client, metrics] = ['client', 'metrics'].map(
+    (port) => `networkPolicy.${port}From[0].podSelector.matchLabels.app=${port}`,
+  );
+  const policy = 'networkPolicy.enabled=true';
+  const tls = 'tls.serverSecret=a,tls.peerSecret=b';
+  for (const [values, stderr] of [
+    ['autoReclaim=true', /on the client port: .* on the peer port: .*set allowOpenPorts=true/],
+    ['tls.peerSecret=b,auth.joinSecret=c', /: Any pod could read[^.]*client port/],
+    ['tls.serverSecret=a', /: Any pod could bypass/],
+    ['auth.rootSecret=c', /: Any pod could bypass/],
+    [policy, /list the clients in networkPolicy.clientFrom/],
+    [`${tls},${policy}`, /list the clients in networkPolicy.clientFrom/],
+    [`${tls},${client}`, /set networkPolicy.enabled=true/],
+    [`${policy},${client},monitoring.enabled=true`, /would block Prometheus/],
+    [`${policy},${client},tls.crlSecret=a`, /tls.crlSecret cannot apply/],
+  ] as const) {
+    await assert.rejects(closed(values), { stderr });
+  }
+  await closed(tls);
+  const login = await closed('tls.peerSecret=b,auth.rootSecret=c,replicas.count=1');
+  const requiresAuth = (spec) => JSON.stringify(spec).includes('"CHART_REQUIRES_AUTH"');
+  assert.deepEqual(specsOf(login, 'StatefulSet').map(requiresAuth), [false, true]);
+  assert.equal(requiresAuth(await voters('auth.rootSecret=c')), false);
+
+  const rules = (manifests) =>
+    specsOf(manifests, 'NetworkPolicy')[0]
+      .ingress.slice(1)
+      .map(({ ports, from }) => `${ports[0].port} from ${from ? 'some' : 'all'}`);
+  assert.deepEqual(rules(await closed(`${policy},${client}`)), ['client from some']);
+  assert.deepEqual(rules(await closed(`${policy},${client},${metrics},monitoring.enabled=true`)), [
+    'client from some',
+    'metrics from some',
+  ]);
+  assert.deepEqual(rules(await render([policy])), ['client from all', 'metrics from all']);
 });
 
 test('the chart rejects values with which no member can start', { skip }, async () => {
@@ -206,7 +246,7 @@ test('only the readiness delay paces a rolling update, on every Kubernetes', { s
 
 test("an override replaces the release's name everywhere", { skip }, async () => {
   for (const mode of [RESTORE, RECOVERY]) {
-    const values = [IMAGE, ...EVERYTHING, mode, 'networkPolicy.enabled=true'];
+    const values = [IMAGE, OPEN, ...EVERYTHING, mode, 'networkPolicy.enabled=true'];
     const output = async (release: string, ...more: string[]) => {
       const text = await helm(
         ['install', release, CHART, '--dry-run=client'],
@@ -239,13 +279,21 @@ test('the notes of a dependency name its values as --set needs them', { skip }, 
   const metadata = { apiVersion: 'v2', name: 'shop', version: '1.0.0', dependencies };
   writeFileSync(join(parent, 'Chart.yaml'), JSON.stringify(metadata));
   cpSync(CHART, join(parent, 'charts/etcd-ts'), { recursive: true });
-  const values = `${IMAGE},${RESTORE},restore.url=s3://b`.split(',');
+  const values = `${IMAGE},${OPEN},nameOverride=a,${RESTORE},restore.url=s3://b`.split(',');
   const prefixed = (names: readonly string[]) => names.map((name) => `store.${name}`);
   const advised = (text: string) => text.split('\nNOTES:')[1].match(/[\w.]+=/g) ?? [];
   const alone = advised(await notes(...values));
   assert.equal(alone[0], 'networkPolicy.enabled=');
   const install = ['install', 'shop', parent, '--dry-run=client', '--render-subchart-notes'];
   assert.deepEqual(advised(await helm(install, prefixed(values))), prefixed(alone));
+
+  await assert.rejects(helm(install, prefixed([IMAGE, OPEN])), {
+    stderr: /set store.nameOverride=etcd for a new .* store.fullnameOverride=shop to keep/,
+  });
+  assert.match(
+    await helm(install, prefixed([IMAGE, OPEN, 'fullnameOverride=shop'])),
+    /shop-members/,
+  );
 });
 
 // test/documents/links.test.ts checks that these sections exist.
@@ -329,6 +377,7 @@ test('a restore from another archive does not back up to it', { skip }, async ()
   assert.deepEqual(args.slice(5), [
     '--revision=1234567890',
     '--timeline=2',
+    '--bump-revision=0',
     '--backup-key-file=/etc/etcd/backup-key/key',
   ]);
   assert.deepEqual(envFrom.at(-1), { secretRef: { name: 'aws' } });

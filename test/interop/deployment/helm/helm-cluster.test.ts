@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { CHART, CHART_0_2_0, skipWithoutHelm } from './helm.js';
+import { CHART, CHART_0_2_0, OPEN, skipWithoutHelm } from './helm.js';
 import { Release } from './helm-release.js';
 import { buildImage, skipWithoutImages } from '../../../harness/image.js';
 import { KubernetesCluster } from './kubernetes-cluster.js';
@@ -55,7 +55,7 @@ function read(db: Release, pod: string, key: string, ...flags: string[]): Promis
 async function testDefaultRelease(t: TestContext, cluster: KubernetesCluster): Promise<void> {
   const db = await Release.create(cluster, 'plain');
   await step(t, 'bootstraps', async () => {
-    await db.install(CHART, ...MIN_READY);
+    await db.install(CHART, OPEN, ...MIN_READY);
     await db.untilRolledOut();
     await eventually(() => db.exec('db-0', 'etcdctl', 'put', 'key', 'kept'));
   });

@@ -9,7 +9,7 @@ import { buildImage, skipWithoutImages } from '../../../harness/image.js';
 import { findApiServer } from '../../../harness/kube-apiserver.js';
 import { enterOwnNamespaces } from '../../../harness/own-namespaces.js';
 import { requireTool } from '../../../harness/required-tools.js';
-import { CHART, skipWithoutHelm } from './helm.js';
+import { CHART, OPEN, skipWithoutHelm } from './helm.js';
 import { Release } from './helm-release.js';
 import { KubernetesCluster } from './kubernetes-cluster.js';
 import { commandsOf, KUBECTL, runCommands } from './page-commands.js';
@@ -30,7 +30,7 @@ assert.ok(skip || enterOwnNamespaces(), 'the test needs unshare and ip');
 test('the chart where an unready pod stops a rollout', { skip }, async (t) => {
   const cluster = await KubernetesCluster.start(t, image, 1000, 'MaxUnavailableStatefulSet=true');
   const db = await Release.create(cluster, 'stuck');
-  await db.install(CHART, 'voters.minReadySeconds=2');
+  await db.install(CHART, OPEN, 'voters.minReadySeconds=2');
   await db.untilRolledOut();
   await eventually(() => db.exec('db-0', 'etcdctl', 'put', 'key', 'kept'));
 

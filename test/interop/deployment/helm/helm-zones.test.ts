@@ -12,7 +12,7 @@ import { ApiServer, findApiServer } from '../../../harness/kube-apiserver.js';
 import { MemberProcess } from '../../../harness/member-process.js';
 import { OUR_ETCD, ROOT } from '../../../harness/oracles.js';
 import { requireTool } from '../../../harness/required-tools.js';
-import { CHART, helm, skipWithoutHelm } from './helm.js';
+import { CHART, helm, OPEN, skipWithoutHelm } from './helm.js';
 
 const skip = skipWithoutHelm || requireTool('kube-apiserver', findApiServer() !== undefined);
 const ZONE = 'topology.kubernetes.io/zone';
@@ -87,7 +87,7 @@ function addNode(api: ApiServer, name: string): Promise<void> {
 
 /** Creates the pods of the StatefulSet, with volumes that tie them to no zone. */
 async function install(api: ApiServer, release: string, voters: object): Promise<string> {
-  const values = ['image.repository=etcd-ts', `--set-json=voters=${JSON.stringify(voters)}`];
+  const values = ['image.repository=etcd-ts', OPEN, `--set-json=voters=${JSON.stringify(voters)}`];
   const manifests = parseAllDocuments(await helm(['template', release, CHART], values));
   const { spec } = manifests.map((one) => one.toJS()).find((one) => one?.kind === 'StatefulSet');
   spec.template.spec.volumes.push({ name: 'data', emptyDir: {} });

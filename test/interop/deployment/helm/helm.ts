@@ -14,6 +14,9 @@ export const CHART_0_7_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.7.0.t
 export const CHART_0_8_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-0.8.0.tgz');
 export const CHART_1_0_0 = join(ROOT, 'test/compatibility/charts/etcd-ts-1.0.0.tgz');
 
+/** For a test of something else than the chart's protection of its ports. */
+export const OPEN = 'allowOpenPorts=true';
+
 export const HELM = findCondaProgram('helm', 'kubernetes-helm=4.2.0');
 
 export const skipWithoutHelm = requireTool('helm', HELM !== undefined);
