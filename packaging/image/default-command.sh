@@ -20,7 +20,11 @@ case $ETCD_AUTO_TLS in [1tT]*) tls=ETCD_AUTO_TLS ;; esac
 scheme=http${tls:+s}
 
 reason=$tls
-if [ -z "$reason" ] && is_reachable "$ETCD_ADVERTISE_CLIENT_URLS"; then reason=ETCD_ADVERTISE_CLIENT_URLS; fi
+if [ -z "$reason" ] && is_reachable "$ETCD_ADVERTISE_CLIENT_URLS"; then
+  reason=ETCD_ADVERTISE_CLIENT_URLS
+  # If only https is advertised, etcd asks for a certificate instead of serving in plaintext.
+  case $ETCD_ADVERTISE_CLIENT_URLS in *http://*) ;; *https://*) scheme=https ;; esac
+fi
 
 port=2379
 # The advertised address usually belongs to the host, so the container cannot bind it.

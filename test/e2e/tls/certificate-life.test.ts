@@ -146,7 +146,7 @@ describe('the life of certificates', { concurrency: true, timeout: 120_000 }, ()
     );
     assert.match(
       found.map(({ message }) => message).join('\n'),
-      /^Member m1 .* another host .* not 127.0.0.2.\nThe certificate .* expires.*\nA CA certificate .* expires.*\nNo certificate revocation list is in force on the peer port of m1.$/,
+      /^Member m1 .* another host .* not 127.0.0.2.\n(The certificate .* expires.*\n){2}(A CA certificate .* expires.*\n){2}No certificate revocation list is in force on the client port of m1, or on the peer port of m1.$/,
     );
   });
 });

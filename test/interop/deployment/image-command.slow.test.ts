@@ -31,6 +31,7 @@ test('the default command opens the client port only for a variable that it name
     ['ETCD_AUTO_TLS', '1', 'https'],
     ['ETCD_LISTEN_CLIENT_URLS', 'http://0.0.0.0:2379', 'http'],
     ['ETCD_ADVERTISE_CLIENT_URLS', 'http://0.0.0.0:2379', 'http'],
+    ['ETCD_ADVERTISE_CLIENT_URLS', 'https://db:2379', 'https'],
     ['ETCD_ADVERTISE_CLIENT_URLS', `${LOCAL},http://localhost.example:2379`, 'http'],
   ]) {
     const { stdout, stderr } = start({ [variable]: value });

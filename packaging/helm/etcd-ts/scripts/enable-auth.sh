@@ -59,7 +59,10 @@ await_auth() {
   urls=unix://$socket
   # etcd refuses TLS settings that no listener uses.
   case $CLIENT_URL in https:*) urls=$urls,unixs://$socket.tls ;; esac
-  etcd "$@" --listen-client-urls="$urls" --listen-metrics-urls= &
+  # Whatever extraArgs and extraEnv say, the socket is the only way in, and serves the console's routes.
+  env -u ETCD_LISTEN_CLIENT_HTTP_URLS -u ETCD_HOST_WHITELIST -u ETCD_ENABLE_GRPC_GATEWAY \
+    etcd "$@" --listen-client-urls="$urls" --listen-metrics-urls= \
+    --listen-client-http-urls= --host-whitelist=localhost --enable-grpc-gateway &
   member=$!
   trap 'kill "$member"; wait "$member"; exit 143' TERM
   has_reported=false

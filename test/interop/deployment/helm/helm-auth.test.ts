@@ -142,7 +142,8 @@ async function testInstall(cluster: KubernetesCluster): Promise<void> {
 
 async function testOperatorChanges(cluster: KubernetesCluster): Promise<void> {
   const db = await Release.create(cluster, 'changes');
-  const install = () => db.install(CHART, SINGLE, POLICY, 'auth.rootSecret=root');
+  const noGateway = 'extraEnv[2].name=ETCD_ENABLE_GRPC_GATEWAY,extraEnv[2].value=false';
+  const install = () => db.install(CHART, SINGLE, POLICY, noGateway, 'auth.rootSecret=root');
   await setSecret(db, 'POST', 'root', { password: '' });
   await assert.rejects(install(), { stderr: /"password" of the secret root is missing or empty/ });
   await setSecret(db, 'PUT', 'root', { password: 'echoed\n' });
