@@ -17,12 +17,14 @@ local_etcdctl() {
   env -i PATH="$PATH" /usr/local/bin/etcdctl --endpoints="unix://$socket" "$@" 2>&1
 }
 
-# Prints 401 if authentication is on, and 200 if it is off. Unlike `etcdctl auth status`, it needs no quorum.
-session_status() {
+# Prints on, off, or nothing while the member cannot tell. Unlike `etcdctl auth status`, it needs no quorum.
+auth_state() {
   node -e '
-    const request = { socketPath: process.argv[1], path: "/console/session", timeout: 5000 };
-    const end = (status) => process.stdout.write(String(status), () => process.exit());
-    http.get(request, ({ statusCode }) => end(statusCode)).on("error", () => end(0)).on("timeout", () => end(0));
+    const request = { socketPath: process.argv[1], path: "/console/session", signal: AbortSignal.timeout(10000) };
+    http.get(request, (response) => response.on("data", (body) => {
+      if (body.includes("etcdserver: user name is empty")) console.log("on");
+      else if (response.statusCode === 200) console.log("off");
+    })).on("error", () => {});
   ' "$socket"
 }
 
@@ -68,11 +70,11 @@ await_auth() {
   has_reported=false
   while [ -e "$auth_pending" ] || [ "${CHART_REQUIRES_AUTH-}" ]; do
     kill -0 "$member" 2>/dev/null || { wait "$member"; exit 1; }
-    session=$(session_status)
-    [ "$session" != 401 ] || break
+    state=$(auth_state) || true
+    [ "$state" != on ] || break
     if [ -e "$auth_pending" ]; then
       ! continue_setup || continue
-    elif [ "$session,$has_reported" = 200,false ]; then
+    elif [ "$state,$has_reported" = off,false ]; then
       report_open_data
       has_reported=true
     fi
