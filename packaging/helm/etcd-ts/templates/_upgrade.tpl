@@ -150,9 +150,9 @@ state of the lower ones. The gate is on by default in Kubernetes 1.35.0 to 1.35.
 {{- $ := .root }}
 {{- $prefix := include "etcd-ts.valuePrefix" $ }}
 {{- $live := toJson .live.spec.template }}
-{{- if and (include "etcd-ts.requiresAuth" $) (not (contains "CHART_REQUIRES_AUTH" $live)) }}
+{{- if and (include "etcd-ts.requiresAuth" $) (not (contains `"name":"CHART_REQUIRES_AUTH"` $live)) }}
 {{- /* Otherwise the rollout stops at the first voter that finds authentication off, and the others keep serving. */}}
-{{- if not (contains "CHART_ROOT_PASSWORD" $live) }}
+{{- if not (contains `"name":"CHART_ROOT_PASSWORD"` $live) }}
   auth.rootSecret does not enable authentication in a running cluster, and a voter without it keeps its client port closed.
   Add {{ $prefix }}allowOpenPorts=true to this upgrade, create the clients' users, run etcdctl auth setup, and then clear that value.
 {{- else if eq (int .live.spec.replicas) 1 }}
