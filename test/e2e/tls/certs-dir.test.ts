@@ -101,6 +101,9 @@ test('--certs-dir expands to flags, or names the mistake', async (t) => {
     ['--join=10.0.0.2', /set --advertise-address/],
   ])
     assert.match((await tell([dir, flag])).words, message);
+  const leftover = [dir, '--advertise-address=10.0.0.1', '--listen-peer-urls=http://10.0.0.1:2380'];
+  assert.match((await tell(leftover)).words, /^--certs-dir cannot apply.* remove --listen-peer/);
+  assert.ok((await tell(leftover.slice(0, -1))).settings);
   const withFile = (flags, variables, text = 'name: a') =>
     tell(['--config-file=a.yml', ...flags], variables, text);
   assert.match((await withFile([dir], {})).words, /a.yml; set certs-dir in the file/);

@@ -219,7 +219,7 @@ async function testOpenData(cluster: KubernetesCluster): Promise<void> {
   await db.untilLogged('db-0', /authentication is off in this data.* auth setup\n/s);
   assert.equal(db.pod('db-0').isReady, false);
   const [, command] = /kubectl exec -it -n open db-0 -- (.*)/.exec(db.pod('db-0').log);
-  const setup = `printenv CHART_ROOT_PASSWORD | ${command} --interactive=false`;
+  const setup = `printf %s "$CHART_ROOT_PASSWORD" | ${command} --interactive=false`;
   await db.exec('db-0', 'sh', '-c', setup);
   await db.untilRolledOut();
   assert.equal(await db.exec('db-0', 'etcdctl', 'get', 'key'), 'key\nkept');
