@@ -73,7 +73,7 @@ export interface MemberOptions extends MemoryBudgets {
   readonly forceNewCluster: boolean;
   /** Restored members compare their data before they connect. */
   readonly checksRestore: boolean;
-  readonly waitsForInitialMembers?: boolean;
+  readonly waitsForInitialMembers: boolean;
   readonly join?: JoinOptions;
   readonly readReplica?: ReadReplicaOptions;
 
@@ -177,6 +177,7 @@ export const MEMBER_DEFAULTS = {
   discovery: undefined,
   forceNewCluster: false,
   checksRestore: true,
+  waitsForInitialMembers: true,
   heartbeatIntervalMs: 100,
   electionTimeoutMs: 1000,
   preVote: true,

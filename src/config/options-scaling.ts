@@ -6,8 +6,8 @@ export const SCALING_OPTIONS = optionRows([
   extension(
     'initial-cluster-wait',
     'bool',
-    'false',
-    'Bootstrap only after all other initial members confirm that this member has never run.',
+    'true',
+    'Bootstrap only after all other initial members confirm that this member has never run. Set it to false for a first start with a member missing.',
   ),
   extension(
     'join',

@@ -65,7 +65,7 @@ export function scalingOptions(
   read: OptionReader,
 ): Pick<MemberOptions, 'join' | 'readReplica' | 'waitsForInitialMembers'> {
   return {
-    ...(read.boolean('initial-cluster-wait') && { waitsForInitialMembers: true }),
+    waitsForInitialMembers: read.boolean('initial-cluster-wait'),
     ...(read.text('join') !== '' && { join: joinOptions(read) }),
     ...(read.boolean('read-replica') && { readReplica: replicaOptions(read) }),
   };

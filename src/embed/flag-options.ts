@@ -179,8 +179,8 @@ export interface FlagOptions {
   /** Interpret 'auto-compaction-retention' one of: periodic|revision. Default: `periodic`. */
   readonly autoCompactionMode?: string | undefined;
   /**
-   * Bootstrap only after all other initial members confirm that this member has never run. Default:
-   * `false`.
+   * Bootstrap only after all other initial members confirm that this member has never run. Set it
+   * to false for a first start with a member missing. Default: `true`.
    */
   readonly initialClusterWait?: boolean | undefined;
   /** Comma-separated client URLs of a running cluster that this member adds itself to. */

@@ -109,7 +109,7 @@ export interface PeerQuestion {
   readonly staleAfterMs?: number;
 }
 
-/** The body of the 503 from a member that has no data and runs with --initial-cluster-wait. */
+/** The body of the 503 from a member that has no data and waits for the other initial members. */
 export const BOOTSTRAPPING = 'the member has no data and waits for the other initial members\n';
 
 export const HISTORY_HEADER = 'X-Etcd-History';

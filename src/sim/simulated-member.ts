@@ -12,11 +12,12 @@ import { assert } from '../base/assert.js';
 import { Code } from '../base/errors.js';
 import { type LogFields, type Logger, type LogLevel, loggerTo } from '../base/log.js';
 import { peerRoutes } from '../api/http/http.js';
+import { utf8 } from '../base/bytes.js';
 import { registerMethods } from '../api/services.js';
 import { Member } from '../embed/member.js';
 import type { Host } from '../host/host.js';
 import type { Publication } from '../mvcc/answers.js';
-import type { AskPeer, PeerHost, PeerTransport } from '../peer/ports.js';
+import { type AskPeer, BOOTSTRAPPING, type PeerHost, type PeerTransport } from '../peer/ports.js';
 import type { HttpExchange } from '../rpc/http/http-exchange.js';
 import { GrpcMethods } from '../rpc/server-call.js';
 import { type Booted, boot } from '../server/boot/boot.js';
@@ -224,6 +225,8 @@ class Life {
   private member: Member | undefined;
   private booting: { cancel(): void } | undefined;
   private directServer: Server | undefined;
+  /** What the boot has announced to peers. */
+  private startingText: string | undefined;
   private isStopping = false;
   private gone: Gone = { kind: 'crashed' };
 
@@ -355,9 +358,11 @@ class Life {
   }
 
   answerPeer(exchange: HttpExchange): void {
-    const { directServer } = this;
-    if (directServer === undefined) return;
-    this.host.deliver(EventKind.network, () => peerRoutes(directServer).answer(exchange));
+    const { directServer, startingText } = this;
+    if (directServer !== undefined)
+      this.host.deliver(EventKind.network, () => peerRoutes(directServer).answer(exchange));
+    else if (startingText === BOOTSTRAPPING)
+      this.host.deliver(EventKind.network, () => exchange.respond(503, [], utf8(startingText)));
   }
 
   private bootServer(): void {
@@ -370,7 +375,10 @@ class Life {
     const onLogLoaded = (): void => this.directServer?.logLoaded();
     const askPeer = this.options.askPeer?.(this.host) ?? askNobody(host.timers);
     const metrics = newMemberMetrics();
-    const ports = { host, log, member, metrics, askPeer, onFatal, onLogLoaded };
+    const announce = (text: string): void => {
+      this.startingText = text;
+    };
+    const ports = { host, log, member, metrics, askPeer, announce, onFatal, onLogLoaded };
     this.booting = boot(ports, (refusal, booted) => {
       this.booting = undefined;
       if (refusal !== undefined) this.refuse(refusal.message);

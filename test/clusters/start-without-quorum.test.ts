@@ -34,6 +34,7 @@ test('a member without a quorum at startup', { timeout: 180_000 }, async (t) => 
   writeFiles(folder, { 'server.pem': serverPem, 'server.key': serverKeyPem, 'ca.pem': caPem });
   const securePort = await freePort();
   a.lastingFlags.push(
+    '--initial-cluster-wait=false',
     `--listen-client-urls=${a.clientUrl},https://127.0.0.1:${securePort}`,
     `--cert-file=${folder}/server.pem`,
     `--key-file=${folder}/server.key`,

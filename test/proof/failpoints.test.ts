@@ -48,6 +48,7 @@ test('each failpoint is reached', { skip: skipWithout(findOracles()) }, async (t
     '--snapshot-count=2',
     '--snapshot-catchup-entries=1',
     '--compaction-batch-limit=2',
+    '--initial-cluster-wait=false',
   ];
   const cluster = await foundersIn(folder, { binaries: [printing, sleeping, printing], flags });
   t.after(() => cluster.kill9());

@@ -9,17 +9,16 @@ import {
 } from '../harness/virtual/cluster-on-virtual-time.js';
 
 const NAMES = ['a', 'b', 'c'];
-const WAITS = { waitsForInitialMembers: true };
 
 function runningCluster(): ClusterOnVirtualTime {
-  const cluster = startedCluster(NAMES, WAITS);
+  const cluster = startedCluster(NAMES);
   assert.equal(cluster.leader().put('k', 'kept').kind, 'put');
   cluster.time.advance(200);
   return cluster;
 }
 
 test('the initial members bootstrap when the last one has started', () => {
-  const cluster = new ClusterOnVirtualTime(NAMES, WAITS);
+  const cluster = new ClusterOnVirtualTime(NAMES);
   const [a, b, c] = NAMES.map((name) => cluster.member(name));
   a.begin();
   b.begin();
@@ -48,7 +47,7 @@ for (const [state, response] of [
     assert.deepEqual([empty.refusal, empty.disk.stat('/data')], [undefined, undefined]);
     isBack = true;
     empty.runUntil(() => empty.refusal !== undefined);
-    assert.match(empty.refusal, /has already been bootstrapped: its data is missing/);
+    assert.match(empty.refusal, /has already been bootstrapped/);
     assert.equal(empty.disk.stat('/data'), undefined);
   });
 }
@@ -66,7 +65,9 @@ test('a majority without data does not bootstrap while the member with data is d
 test('a member does not bootstrap beside a cluster with other initial members', () => {
   const cluster = runningCluster();
   const initialCluster = new Map([...NAMES, 'd'].map((name) => [name, [urlOf(name)]]));
-  const added = cluster.add('d', { ...WAITS, initialCluster });
-  added.start();
-  assert.match(added.refusal, /runs cluster \w+, but these flags would bootstrap cluster \w+/);
+  const added = cluster.add('d', { initialCluster });
+  added.begin();
+  cluster.time.advance(30_000);
+  assert.equal(added.disk.stat('/data'), undefined);
+  assert.match(added.lines.join(), /runs cluster \w+, but these flags would bootstrap cluster \w+/);
 });

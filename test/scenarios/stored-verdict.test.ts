@@ -56,7 +56,7 @@ test('a disk without space for the reason still refuses the start', () => {
 });
 
 test('a member that has lost acknowledged entries does not restart to vote without them', () => {
-  const cluster = startedCluster();
+  const cluster = startedCluster(undefined, { waitsForInitialMembers: false });
   cluster.leader().put('a', 'acknowledged');
   const member = cluster.follower();
   member.time.advance(200);

@@ -40,7 +40,7 @@ test('a cluster speaks what all of its members run', () => {
 });
 
 test('while a member does not answer it speaks the oldest version, then its own', () => {
-  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c']);
+  const cluster = new ClusterOnVirtualTime(['a', 'b', 'c'], { waitsForInitialMembers: false });
   for (const name of ['a', 'b']) cluster.member(name).begin();
   const member = cluster.member('a');
   member.runUntil(() => member.server?.clusterVersionText() !== undefined);

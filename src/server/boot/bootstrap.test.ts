@@ -22,6 +22,7 @@ import { bootstrap } from './bootstrap.js';
 const NEW = 'new n1 n2 n3';
 const STARTED = /has already been bootstrapped/;
 const WAITING = { '/members': { status: 503, body: BOOTSTRAPPING } };
+const NO_WAIT = { waitsForInitialMembers: false };
 const clusterOf = (...ids) => new Map(ids.map((id, i) => [`n${i + 1}`, [urlOf(id)]]));
 
 /** The identity that the members 1, 2 and 3 compute. */
@@ -45,7 +46,11 @@ function identityOf(token = 'etcd-cluster') {
 }
 
 function start(peers, { startedAs, ...options } = {}, prepare = (_world) => undefined) {
-  const world = new ScriptedPeers(peers, { initialCluster: clusterOf(1, 2, 3), ...options });
+  const world = new ScriptedPeers(peers, {
+    initialCluster: clusterOf(1, 2, 3),
+    ...NO_WAIT,
+    ...options,
+  });
   prepare(world);
   return { world, pending: bootstrap({ ...world.ports, startedAs }, world.done) };
 }
@@ -135,19 +140,22 @@ test('a discovery URL that already lists the member needs a running peer', () =>
   const [second, third] = [2, 3].map((id) => [`${id}`, `n${id}=${urlOf(id)}`]);
   const REGISTERED = /has been registered with discovery service/;
   const all = [own, second, third];
+  const responses = [WAITING, running('')];
+  const later = { '/members': () => responses.shift()['/members'] };
   for (const [name, size, entries, peers, options, expected] of [
     ['the last to register', 3, [second, third], {}, {}, NEW],
     ['listed, and the others run', 3, all, { 2: running('n2'), 3: WAITING }, {}, NEW],
     ['listed, and it has served', 3, all, { 2: running('n1') }, {}, STARTED],
     ['listed, and no member has data', 3, all, { 2: WAITING, 3: WAITING }, {}, REGISTERED],
     [
-      'listed, and all have the wait flag',
+      'listed, and all wait by default',
       3,
       all,
       { 2: WAITING, 3: WAITING },
       { waitsForInitialMembers: true },
-      NEW,
+      REGISTERED,
     ],
+    ['listed, beside a peer that has just registered', 3, all, { 2: later, 3: WAITING }, {}, NEW],
     ['listed alone', 1, [own], {}, {}, REGISTERED],
     ['listed alone, with a log', 1, [own], {}, { startedAs: localId }, 'new n1'],
     ['full', 1, [second], {}, {}, /discovery cluster \(discovery: cluster is full\)/],
@@ -192,7 +200,7 @@ test('a v3 discovery service may already list the member, and each peer is asked
       token: 't',
       endpoints: ['m1:2379'],
     };
-    const world = new ScriptedPeers({}, { discovery });
+    const world = new ScriptedPeers({}, { discovery, ...NO_WAIT });
     const host = cluster.newHost('n1');
     await put(client, '/_etcd/registry/t/_config/size', '2');
     await put(client, '/_etcd/registry/t/members/2', `n2=${urlOf(2)}`);

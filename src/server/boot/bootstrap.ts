@@ -12,7 +12,6 @@
 // Source of order and words: etcd server/etcdserver/bootstrap.go, server/config/config.go.
 
 import { FOUNDER_QUESTION_MS } from '../../base/limits.js';
-import { JOIN_ADVICE, SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
 import { hex, type MemberId } from '../../base/units.js';
 import { discoverFounders } from '../../cluster/discovery.js';
 import { checkAdvertised, type Founding, foundingMembers } from '../../cluster/founding.js';
@@ -27,16 +26,15 @@ import type { MemberRecord } from '../../cluster/member-record.js';
 import { foundersFromSrv } from '../../cluster/srv-founders.js';
 import { areAlike } from '../../cluster/url-match.js';
 import type { RegistryDiscovery } from '../../config/discovery-options.js';
-import { awaitInitialMembers } from './initial-members.js';
+import { awaitInitialMembers, RESTORED_REMEDY, restoredApartError } from './initial-members.js';
 import { type BootstrapDone, type BootstrapPorts, joinCluster, LOST_DATA_REMEDY } from './join.js';
-import { askReport, type PeerReport } from '../origin/peer-report.js';
+import { askReport } from '../origin/peer-report.js';
 import { openRegistry } from './registry.js';
 import { selfJoin } from './self-join.js';
 import { openUrlRegistry } from './url-registry.js';
 
 const REGISTERED_REMEDY =
   'this member may have lost its data; check --data-dir, or restore a backup. A new, empty cluster needs a new discovery URL';
-const RESTORED_REMEDY = `if --data-dir is right, ${JOIN_ADVICE}. ${SECOND_CLUSTER_SECTION}`;
 
 export function bootstrap(ports: BootstrapPorts, done: BootstrapDone): { cancel(): void } {
   const machine = new Bootstrap(ports, done);
@@ -192,15 +190,17 @@ class Bootstrap {
       this.end(mayHaveRun && localId !== startedAs ? refusal : founding, REGISTERED_REMEDY);
       return;
     }
-    if (member.waitsForInitialMembers || mayHaveRun) {
-      this.pending.push(
-        awaitInitialMembers(this.ports, founding, (error, hasRunningPeer, remedy) => {
-          // Only with the flag do the members of a new cluster all wait for each other.
-          const isNew = hasRunningPeer || member.waitsForInitialMembers;
-          if (error !== undefined) this.end(error, remedy);
-          else this.end(isNew ? founding : refusal, REGISTERED_REMEDY);
-        }),
+    if (mayHaveRun) {
+      // A peer that has only just registered bootstraps as soon as it sees this member waiting.
+      const delayMs = FOUNDER_QUESTION_MS + member.electionTimeoutMs;
+      const refuse = (): void => this.end(refusal, REGISTERED_REMEDY);
+      this.awaitOthers(founding, () =>
+        this.pending.push(host.timers.after(delayMs, () => this.awaitOthers(founding, refuse))),
       );
+      return;
+    }
+    if (member.waitsForInitialMembers) {
+      this.awaitOthers(founding, () => this.end(founding));
       return;
     }
     for (const url of urls) {
@@ -208,15 +208,24 @@ class Bootstrap {
       const question = askReport(asking, [url], (report) => {
         open -= 1;
         const members = typeof report === 'object' ? report.members : [];
+        const apart = typeof report === 'object' && restoredApartError(report, url, clusterId);
         if (members.some((one) => one.id === localId && one.clientUrls.length > 0)) {
           this.end(`member ${hex(localId)} has already been bootstrapped`, LOST_DATA_REMEDY);
-        } else if (typeof report === 'object' && isRestoredApart(report, clusterId)) {
-          const reason = `the initial member at ${url} runs the restored cluster ${hex(report.clusterId)}, and this member would bootstrap a second, empty one`;
-          this.end(reason, RESTORED_REMEDY);
-        } else if (open === 0) this.end(founding);
+        } else if (apart) this.end(apart, RESTORED_REMEDY);
+        else if (open === 0) this.end(founding);
       });
       this.pending.push(question);
     }
+  }
+
+  private awaitOthers(founding: Founding, whenNoneHasData: () => void): void {
+    this.pending.push(
+      awaitInitialMembers(this.ports, founding, (error, hasRunningPeer, remedy) => {
+        if (error !== undefined) this.end(error, remedy);
+        else if (hasRunningPeer) this.end(founding);
+        else whenNoneHasData();
+      }),
+    );
   }
 
   // --------------------------------------------------------------------------- a running cluster
@@ -234,12 +243,4 @@ class Bootstrap {
     const told = this.membersOf(cluster, member.initialClusterToken);
     this.pending.push(joinCluster(this.ports, told, (result, remedy) => this.end(result, remedy)));
   }
-}
-
-/**
- * A recovery gives the cluster new IDs, so it does not know the members of the old flags. Without a
- * restore, another ID may only mean that this peer has a wrong flag, which must not stop the others.
- */
-function isRestoredApart({ clusterId, standing }: PeerReport, ownClusterId: bigint): boolean {
-  return clusterId !== ownClusterId && Boolean(standing?.history.origin?.revision);
 }

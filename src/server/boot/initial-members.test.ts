@@ -7,7 +7,9 @@ import {
   CLUSTER_ID,
   memberList,
   membersOf,
+  reportingPeer,
   ScriptedPeers,
+  standingOf,
   urlOf,
 } from '../../../test/doubles/scripted-peers.js';
 import { BOOTSTRAPPING } from '../../peer/ports.js';
@@ -28,6 +30,7 @@ function start(second, third) {
 test('every other initial member must wait too, or list this member as unstarted', () => {
   const listAt = (text, ...ids) =>
     memberList([{ ...membersOf(text)[0], peerUrls: ids.map(urlOf) }]);
+  const recovered = reportingPeer('3', standingOf('origin:9'), 7n);
   for (const [name, second, third, expected] of [
     ['all wait', WAITING, WAITING, 'bootstraps'],
     ['the slowest response that counts', WAITING, { ...WAITING, delayMs: 2000 }, 'bootstraps'],
@@ -43,19 +46,32 @@ test('every other initial member must wait too, or list this member as unstarted
     ['it has served, and a peer is down', undefined, memberList('1 2 3'), STARTED],
     ['it has served at another URL', WAITING, listAt('1', 9), STARTED],
     ['its URL has served', WAITING, listAt('7', 9, 1), STARTED],
-    ['another cluster', WAITING, memberList('1u 2 3', 7n), /runs cluster 7, but .* c1/],
+    ['a recovered cluster', WAITING, recovered['/members'], /runs the restored cluster 7/],
   ])
     assertOutcome(start(second, third).world.result(), expected, name);
 });
 
 test('without evidence it asks again, logs each reason once, and can be cancelled', () => {
   const other = { ...membersOf('7u')[0], peerUrls: [urlOf(1)] };
-  for (const third of [undefined, { status: 503 }, memberList('2 3'), memberList([other])]) {
+  const lists = [memberList('2 3'), memberList([other]), memberList('1u 2 3', 7n)];
+  lists.push(memberList([{ ...membersOf('7')[0], peerUrls: [urlOf(1)] }], 7n));
+  for (const third of [undefined, { status: 503 }, ...lists]) {
     const { world, pending } = start(WAITING, third);
     world.assertCancels(pending, 600);
     assert.deepEqual(world.asked, ['2 /members', '3 /members', '3 /members', '3 /members']);
     assert.deepEqual(world.lines, ['waiting for an initial member']);
   }
+});
+
+test('the log repeats whom it awaits every half minute, and each new reason at once', () => {
+  const { world } = start(WAITING, undefined);
+  world.time.advance(29_000);
+  assert.equal(world.lines.length, 1);
+  world.time.advance(2000);
+  assert.equal(world.lines.length, 2);
+  world.peers[3] = { '/members': memberList('2 3') };
+  world.time.advance(1000);
+  assert.equal(world.lines.length, 3);
 });
 
 test('the member announces that it waits, and bootstraps when the last one arrives', () => {

@@ -1,18 +1,29 @@
 // --initial-cluster-wait: a member without data bootstraps only on evidence that it has never run.
 //
 // Every other initial member must either wait in the same way, or run this cluster and list this
-// member as unstarted. No response proves nothing, and neither does a plain 503: that peer may be
-// loading the data of a cluster that relies on this member's earlier votes and acknowledgements.
+// member as unstarted, as a new member of Go etcd does. No response proves nothing, and neither does a
+// plain 503: that peer may be loading the data of a cluster that relies on this member's earlier votes
+// and acknowledgements.
 
 import { FOUNDER_QUESTION_MS, JOIN_RETRY_MS } from '../../base/limits.js';
-import { JOIN_ADVICE } from '../../base/operator-advice.js';
+import { JOIN_ADVICE, RECOVERY_PAGE, SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
 import { hex } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
-import type { RunningCluster } from '../../cluster/joining.js';
+import type { MemberRecord } from '../../cluster/member-record.js';
 import { BOOTSTRAPPING } from '../../peer/ports.js';
 import type { Question } from '../consensus/ask-member.js';
 import { type BootstrapPorts, LOST_DATA_REMEDY } from './join.js';
-import { askReport } from '../origin/peer-report.js';
+import { askReport, type PeerReport } from '../origin/peer-report.js';
+
+export const RESTORED_REMEDY = `if --data-dir is right, ${JOIN_ADVICE}. ${SECOND_CLUSTER_SECTION}`;
+const WAIT_HINT = `This member has no data, and bootstraps when all initial members confirm that the cluster is new. If it has run before, check --data-dir and its mount; if its data is lost, see ${RECOVERY_PAGE}. If this is the first start of the cluster and that member cannot start, start the others with --initial-cluster-wait=false`;
+const WAIT_LOG_INTERVAL_US = 30_000_000;
+
+interface Inquiry {
+  readonly founding: Founding;
+  readonly peer: MemberRecord;
+  readonly ownUrls: readonly string[];
+}
 
 type Verdict =
   | { readonly kind: 'unstarted'; readonly isPeerRunning: boolean }
@@ -35,9 +46,24 @@ export function awaitInitialMembers(
     for (const request of pending.values()) request.cancel();
   };
 
-  const ask = (name: string, urls: readonly string[], lastReason: string): void => {
-    const request = askReport(asking, urls, (report, error) => {
-      const verdict = verdictOf(report, error, founding, member.advertisePeerUrls);
+  const logged = new Map<string, { readonly reason: string; readonly atUs: number }>();
+  const logWait = ({ name, peerUrls }: MemberRecord, reason: string): void => {
+    const atUs = host.clock.monotonicUs();
+    const last = logged.get(name);
+    if (last?.reason === reason && atUs - last.atUs < WAIT_LOG_INTERVAL_US) return;
+    logged.set(name, { reason, atUs });
+    const fields = { name, 'peer-urls': peerUrls, reason, hint: WAIT_HINT };
+    log.warn('waiting for an initial member', fields);
+  };
+
+  const ask = (peer: MemberRecord): void => {
+    const { name } = peer;
+    const request = askReport(asking, peer.peerUrls, (report, error) => {
+      const verdict = verdictOf(report, error, {
+        founding,
+        peer,
+        ownUrls: member.advertisePeerUrls,
+      });
       if (verdict.kind === 'unstarted') {
         pending.delete(name);
         hasRunningPeer ||= verdict.isPeerRunning;
@@ -46,9 +72,8 @@ export function awaitInitialMembers(
         cancel();
         done(verdict.reason, hasRunningPeer, verdict.remedy);
       } else {
-        const { reason } = verdict;
-        if (reason !== lastReason) log.warn('waiting for an initial member', { name, reason });
-        const retry = host.timers.after(JOIN_RETRY_MS, () => ask(name, urls, reason));
+        logWait(peer, verdict.reason);
+        const retry = host.timers.after(JOIN_RETRY_MS, () => ask(peer));
         pending.set(name, retry);
       }
     });
@@ -56,32 +81,46 @@ export function awaitInitialMembers(
   };
 
   ports.announce?.(BOOTSTRAPPING);
-  for (const { id, name, peerUrls } of founding.members) {
-    if (id !== founding.localId) ask(name, peerUrls, '');
-  }
+  for (const peer of founding.members) if (peer.id !== founding.localId) ask(peer);
   return { cancel };
 }
 
+/**
+ * A recovery gives the cluster new IDs, so it does not know the members of the old flags. Without a
+ * restore, another ID may only mean that this peer has a wrong flag.
+ */
+export function restoredApartError(
+  { clusterId, standing }: PeerReport,
+  url: string,
+  ownClusterId: bigint,
+): string | undefined {
+  if (clusterId === ownClusterId || !standing?.history.origin?.revision) return undefined;
+  return `the initial member at ${url} runs the restored cluster ${hex(clusterId)}, and this member would bootstrap a second, empty one`;
+}
+
 function verdictOf(
-  report: RunningCluster | string | undefined,
+  report: PeerReport | string | undefined,
   error: string,
-  founding: Founding,
-  ownUrls: readonly string[],
+  { founding, peer, ownUrls }: Inquiry,
 ): Verdict {
   if (report === BOOTSTRAPPING) return { kind: 'unstarted', isPeerRunning: false };
   if (typeof report !== 'object') return { kind: 'unknown', reason: error || 'status 503' };
+  const apart = restoredApartError(report, peer.peerUrls.join(), founding.clusterId);
+  if (apart !== undefined) return { kind: 'refused', reason: apart, remedy: RESTORED_REMEDY };
   const { clusterId, members } = report;
-  const own = members.filter(
-    ({ id, peerUrls }) => id === founding.localId || peerUrls.some((url) => ownUrls.includes(url)),
-  );
+  // A new cluster may take over the URLs of another one, host by host.
+  const hasOwnUrl = ({ peerUrls }: MemberRecord): boolean =>
+    clusterId === founding.clusterId && peerUrls.some((url) => ownUrls.includes(url));
+  const own = members.filter((one) => one.id === founding.localId || hasOwnUrl(one));
   const started = own.find(({ clientUrls }) => clientUrls.length > 0);
   if (started !== undefined) {
-    const reason = `member ${hex(started.id)} has already been bootstrapped: its data is missing`;
+    const reason = `member ${hex(started.id)} has already been bootstrapped`;
     return { kind: 'refused', reason, remedy: LOST_DATA_REMEDY };
   }
+  // If that peer has the wrong flag, the others continue as soon as it is corrected.
   if (clusterId !== founding.clusterId) {
-    const reason = `another initial member runs cluster ${hex(clusterId)}, but these flags would bootstrap cluster ${hex(founding.clusterId)}; correct --initial-cluster, or ${JOIN_ADVICE}`;
-    return { kind: 'refused', reason };
+    const reason = `it runs cluster ${hex(clusterId)}, but these flags would bootstrap cluster ${hex(founding.clusterId)}. To enter that cluster, stop this member and ${JOIN_ADVICE}. Otherwise give all members the same --initial-cluster and --initial-cluster-token`;
+    return { kind: 'unknown', reason };
   }
   if (own.some(({ id }) => id === founding.localId))
     return { kind: 'unstarted', isPeerRunning: true };

@@ -98,7 +98,7 @@ scenario(
     await restore(cluster, [first]);
     await cluster.kill(...others);
     for (const host of others) await cluster.run({ kind: 'delete', host, path: host.dataDir });
-    await cluster.start(others);
+    await cluster.start(others, () => ({ 'initial-cluster-wait=false': true }));
     await cluster.run(start(first, { isBackground: true }));
     const { fix } = await findsSplit(cluster);
     assert.match(fix, /To keep the data of m1, stop all members, and restore them all/);

@@ -12,6 +12,7 @@ import {
   recoverLine,
   recoverOn,
 } from './recoveries.js';
+import { NO_WAIT } from './restores.js';
 import { story } from './stage.js';
 
 const ROOT = '--user=root:secret';
@@ -128,7 +129,7 @@ story('sources of different histories are not ordered', async (stage) => {
   await assertRefused(d, 'a c', /different histories.*pass only one source/);
 
   for (const host of [a, b]) host.moveAside();
-  await stage.start([a, b]);
+  await stage.start([a, b], NO_WAIT);
   for (const value of 'stuvwxyz') await b.run(`etcdctl put empty ${value}`);
   await stage.stop([a, b]);
   collect([b], d);
@@ -205,7 +206,7 @@ story('members without data and --join do not form a second cluster', async (sta
 
   await stage.stop([a, b, c]);
   for (const host of [b, c]) host.moveAside();
-  await stage.start([b, c], flags);
+  await stage.start([b, c], `${flags} ${NO_WAIT}`);
   assert.equal(await b.get('late'), '');
 });
 

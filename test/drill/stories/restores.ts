@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { type Host, initialCluster, type Stage } from './stage.js';
 
+export const NO_WAIT = '--initial-cluster-wait=false';
 export const BUMP = '--bump-revision=1000 --mark-compacted';
 
 /** Saves a snapshot of `source`, and copies it to all hosts. */

@@ -18,7 +18,7 @@ import {
   VERDICT,
 } from './recoveries.js';
 import { joinRecoveredClone } from './recovered-clone.js';
-import { assertServe, BUMP, restore, stoppedCluster } from './restores.js';
+import { assertServe, BUMP, NO_WAIT, restore, stoppedCluster } from './restores.js';
 import { initialCluster, play, story } from './stage.js';
 
 story('old members boot at every step', (stage) => bootOldMembersAtEveryStep(stage, 'current'));
@@ -206,7 +206,7 @@ test('a lone restore serves on beside wiped members of Go etcd', {
 story('a refusal beside wiped members says that they lack the data', async (stage) => {
   const [a, ...wiped] = await stoppedCluster(stage, stage.hosts('abc'));
   for (const host of wiped) host.moveAside();
-  await stage.start(wiped);
+  await stage.start(wiped, NO_WAIT);
   await a.run(IN_PLACE);
   a.start();
   const { error } = await a.refuses(/would start a second cluster/);

@@ -21,7 +21,6 @@ function configurationOf(n) {
     'advertise-address': endpointOf(n),
     'certs-dir': `/etc/pki/members/m${n}`,
     'initial-cluster': ALL.map((one) => `m${one}=https://127.0.0.1:${one}2380`).join(),
-    'initial-cluster-wait': true,
   });
   const lines = (format) => settings.map(([key, value]) => format(key, value));
   const variable = (key, value) => `ETCD_${key.toUpperCase().replaceAll('-', '_')}=${value}`;

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type EtcdTest, TestBed } from './etcd-tests/test-bed.js';
-import { runTests } from './etcd-tests/tests.js';
+import { ENVIRONMENTS, runTests } from './etcd-tests/tests.js';
 import { findOracles, OUR_ETCD, ROOT, skipWithout } from '../../harness/oracles.js';
 
 const CHOSEN = [
@@ -52,7 +52,7 @@ test("etcd's own tests pass", { skip: skipWithout(oracles) }, async (t) => {
   });
   t.after(() => bed.close());
   bed.build(['e2e', 'common']);
-  const tests = CHOSEN.map((name): EtcdTest => ({ package: 'e2e', name }));
+  const tests = CHOSEN.map((name): EtcdTest => ({ package: 'e2e', name, env: ENVIRONMENTS[name] }));
   tests.push({ package: 'common', name: 'TestAlarm' });
   const report = (): void => undefined;
   const outcomes = await runTests(bed, tests, { atOnce: 2, report });

@@ -110,6 +110,7 @@ test('a member without a leader', { skip }, async (t) => {
     const [peerPort, metrics, nobody] = [await freePort(), await freePort(), await freePort()];
     const initialCluster = `m1=http://127.0.0.1:${peerPort},m2=http://127.0.0.1:${nobody}`;
     const flags = [`--listen-metrics-urls=http://127.0.0.1:${metrics}`];
+    if (binary === OUR_ETCD) flags.push('--initial-cluster-wait=false');
     const member = await start(t, binary, { flags, peerPort, initialCluster });
     member.spawn();
     await untilAnswered(metrics);

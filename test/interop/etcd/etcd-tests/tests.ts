@@ -61,10 +61,16 @@ export const EXCEPTIONS: readonly Exception[] = [
   },
 ];
 
+const WITHOUT_WAIT = { ETCD_INITIAL_CLUSTER_WAIT: 'false' };
+
 /** What a test needs because of a difference that DIFFERENCES.md lists. It suits Go etcd too. */
-const ENVIRONMENTS: Readonly<Record<string, EtcdTest['env']>> = {
+export const ENVIRONMENTS: Readonly<Record<string, EtcdTest['env']>> = {
   // Its part `corrupt` kills a member right after ten puts, and damages them in the database file.
   TestHTTPLivezReadyzHandler: { ETCD_BACKEND_BATCH_INTERVAL: '100ms' },
+  // They bootstrap two members, and expect the third to be rejected for its certificate.
+  TestEtcdPeerCNAuth: WITHOUT_WAIT,
+  TestEtcdPeerMultiCNAuth: WITHOUT_WAIT,
+  TestEtcdPeerNameAuth: WITHOUT_WAIT,
 };
 
 export function testsOf(bed: TestBed, name: TestPackage): EtcdTest[] {
