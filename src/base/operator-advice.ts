@@ -1,5 +1,7 @@
 // The parts of advice to operators that the server, `doctor`, the programs and the console share.
 
+import { RESTORE_STEP } from './limits.js';
+
 export const RECOVERY_PAGE = 'docs/operating/DISASTER_RECOVERY.md';
 
 export const QUORUM_LOSS_SECTION = `see "Recover from quorum loss" in ${RECOVERY_PAGE}`;
@@ -9,6 +11,14 @@ export const KEEP_MEMBER_SECTION = `For other cases, such as keeping this member
 
 /** How a member gives up its data and joins under a new ID. */
 export const JOIN_ADVICE = 'run "etcdctl member join" on this data directory';
+
+export const RAISED_REVISION_NOTE =
+  'a restore has raised one of the revisions, so they do not show which data is newer';
+
+/** No writes, but only a restore or a recovery, can have put two revisions this far apart. */
+export function isRaisedApart(one: number, other: number): boolean {
+  return Math.abs(one - other) >= RESTORE_STEP / 2;
+}
 
 /** Members choose their own URLs, so a command must not paste one unquoted. */
 export function shellWord(text: string): string {

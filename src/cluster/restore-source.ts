@@ -18,7 +18,7 @@ export interface DataPosition {
   readonly term: number;
   readonly index: number;
   readonly revision: number;
-  /** The part of `revision` that recoveries have added. Releases up to 1.0.0 omit it. */
+  /** The part of `revision` that recoveries, restores and forced starts have added. Releases up to 1.0.0 omit it. */
   readonly raisedBy?: number;
 }
 

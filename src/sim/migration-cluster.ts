@@ -112,7 +112,11 @@ export class MigrationCluster extends ClientCluster {
   }
 
   /** Without a snapshot, the members start empty. */
-  async restore(side: Side, snapshot?: readonly Uint8Array[], bumpRevision = 0): Promise<void> {
+  async restore(
+    side: Side,
+    snapshot?: readonly Uint8Array[],
+    bumpRevision: number | 'derived' = 0,
+  ): Promise<void> {
     this.trace(
       `fault: the ${side} is ${snapshot ? `restored, bump ${bumpRevision}` : 're-created'}`,
     );
@@ -186,7 +190,7 @@ export class MigrationCluster extends ClientCluster {
     target: {
       readonly member: ClusterMember;
       readonly members: readonly ClusterMember[];
-      readonly bumpRevision: number;
+      readonly bumpRevision: number | 'derived';
     },
   ): Promise<void> {
     const sha1 = (bytes: Uint8Array): Uint8Array => host.crypto.sha1(bytes);
@@ -206,7 +210,7 @@ export class MigrationCluster extends ClientCluster {
       walInMember: 'wal',
       founding: { localId, clusterId, members, isJoining: false },
       skipHashCheck: false,
-      bumpRevision: target.bumpRevision,
+      bumpRevision: target.bumpRevision === 'derived' ? undefined : target.bumpRevision,
       walSegmentBytes: 131_072,
     };
     const failure = await new Promise<string | undefined>((resolve) =>

@@ -57,7 +57,14 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
     });
     const restoredKeys = async (t, { url, keyFlags }, ...flags) => {
       const dataDir = join(temporaryFolder(t, 'restored'), 'data');
-      await etcdutlBackup('restore', url, `--data-dir=${dataDir}`, ...keyFlags, ...flags);
+      await etcdutlBackup(
+        'restore',
+        url,
+        `--data-dir=${dataDir}`,
+        '--bump-revision=0',
+        ...keyFlags,
+        ...flags,
+      );
       const member = await startServer(t, { dataDir });
       const keys = keysOf(member);
       await member.kill9();
@@ -179,7 +186,7 @@ for (const release of readdirSync(RELEASES).filter((name) => name !== '0.1.0')) 
     const flags = [`--backup-key-file=${path('backup.key')}`, `--data-dir=${path('restored')}`];
     const time = `--time=${recorded.markers.time}`;
     await assert.rejects(etcdutlBackup('restore', url, ...flags, time), /clock/);
-    await etcdutlBackup('restore', url, ...flags);
+    await etcdutlBackup('restore', url, ...flags, '--bump-revision=0');
     const member = await startServer(t, { dataDir: path('restored') });
     assert.equal(keysOf(member), recorded.markers.keys);
     await member.kill9();

@@ -235,6 +235,7 @@ async function recordMarkers(recording) {
     url,
     key,
     `--data-dir=${dataDir}`,
+    '--bump-revision=0',
     '--name=m1',
     `--initial-cluster=m1=${member.peerUrl}`,
     `--initial-advertise-peer-urls=${member.peerUrl}`,

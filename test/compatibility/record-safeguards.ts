@@ -53,7 +53,7 @@ function recordLoneRestore(recording, source) {
   const [{ dataDir }] = socketMembers(recording.path('alone'));
   const snapshot = recording.path('three.db');
   source.run(`snapshot save ${snapshot}`);
-  recording.etcdutl('snapshot', 'restore', snapshot, `--data-dir=${dataDir}`);
+  recording.etcdutl('snapshot', 'restore', snapshot, `--data-dir=${dataDir}`, '--bump-revision=0');
   rmSync(snapshot);
 }
 

@@ -8,6 +8,8 @@ export const RETENTION_FLAG = '--auto-compaction-retention=1h';
 export function restoreArgs(snapshot: string, member: Partial<MemberOptions>): string[] {
   return [
     ...['snapshot', 'restore', snapshot, `--name=${member.name}`, `--data-dir=${member.dataDir}`],
+    // The records compare members that different releases have restored.
+    '--bump-revision=0',
     `--initial-cluster=${member.initialCluster}`,
     `--initial-advertise-peer-urls=unix://127.0.0.1:${member.peerPort}`,
   ];

@@ -260,6 +260,11 @@ U9:
   theirs: ignores it
   ours: an error, and nothing is written
   reason: See C13
+U10:
+  request: '`snapshot restore` without `--bump-revision`'
+  theirs: keeps the revision and the history
+  ours: raises the revision, and marks the history compacted
+  reason: A watcher must not miss changes without an error
 
 # JSON gateway: test/interop/clients/gateway.slow.test.ts
 G1:

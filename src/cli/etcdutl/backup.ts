@@ -3,7 +3,9 @@
 import { join } from 'node:path';
 import { sizeText } from '../../base/quantities.js';
 import { timeText } from '../../host/calendar.js';
+import type { Host } from '../../host/host.js';
 import { nodeClock } from '../../host/node/node-clock.js';
+import { readHistories } from '../../restore/archive-reader.js';
 import { type History, momentText, type Range } from '../../restore/history.js';
 import { recordOrigin } from '../../restore/origin.js';
 import { releaseTimeline } from '../../restore/release.js';
@@ -95,8 +97,11 @@ export async function restore(call: Call): Promise<void> {
   const [url] = call.operands;
   const goal = goalOf(call);
   let summary = '';
-  await restoreFrom(call, url, (host, memberDir) =>
+  let highestRevision = 0;
+  const build = (host: Host, memberDir: string): Promise<void> =>
     withArchive(call, url, async (archive, histories) => {
+      const all = call.flags.text('timeline') === '' ? histories : await readHistories(archive, '');
+      highestRevision = Math.max(...all.map(({ tip }) => tip.revision));
       const range = selectRange(histories, goal);
       if (Object.keys(goal).length === 0) warnOfReplaced(archive, histories, range);
       const { database, reached } = await rebuild(
@@ -106,8 +111,8 @@ export async function restore(call: Call): Promise<void> {
       await database.close();
       recordOrigin(host.disk, memberDir, histories, range);
       summary = `restored ${momentText(reached)} of timeline ${range.timeline.number}`;
-    }),
-  );
+    });
+  await restoreFrom(call, url, build, () => highestRevision);
   call.out.line(summary);
 }
 

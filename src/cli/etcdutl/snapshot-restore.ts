@@ -44,12 +44,10 @@ export async function restoreFrom(
   call: Call,
   snapshotPath: string,
   build?: BuildDatabase,
+  highestRevision?: () => number,
 ): Promise<void> {
   const { flags } = call;
-  const bumpRevision = flags.integer('bump-revision');
-  if (bumpRevision > 0 !== flags.boolean('mark-compacted')) {
-    throw badArguments('--mark-compacted required if --revision-bump > 0');
-  }
+  const bumpRevision = bumpRevisionOf(flags);
   const host = newMemberHost(call.flags.text('data-dir'), call.flags.text('wal-dir'));
   const log = loggerOf(call);
   const founding = await foundingOf(host, log, flags);
@@ -59,11 +57,20 @@ export async function restoreFrom(
     founding,
     skipHashCheck: build === undefined && flags.boolean('skip-hash-check'),
     bumpRevision,
+    highestRevision,
     walSegmentBytes: WAL_SEGMENT_BYTES,
   };
   const builder = build ?? unpackerOf(host.disk, snapshotPath, options.skipHashCheck);
   await restored(host, log, options, builder);
   if (isVerificationWanted(process.env)) await verifyMember(call, host, log, options);
+}
+
+/** Undefined if the restore derives the amount. */
+function bumpRevisionOf(flags: FlagValues): number | undefined {
+  const amount = flags.integer('bump-revision');
+  if (amount > 0 !== flags.boolean('mark-compacted'))
+    throw badArguments('--mark-compacted required if --revision-bump > 0');
+  return flags.isGiven('bump-revision') || flags.isGiven('mark-compacted') ? amount : undefined;
 }
 
 function failed(complaint: string): Failure {

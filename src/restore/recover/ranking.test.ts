@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { doubtAbout, planRecovery } from './ranking.js';
-import { recoveredRevision } from './revision-floor.js';
 
 /** In `log`, "2a" is request a in term 2, and "3-" an empty entry. The WAL begins at `from`. */
 function source(log, { from = 1, commit = undefined, applied = undefined, ...more } = {}) {
@@ -43,6 +42,12 @@ const UNPROVEN = /^nothing proves that . and . have the same history$/;
 const OLD = '2a 2b';
 const NEW = '2a 2b 2c 2d';
 const late = (more = {}) => source(NEW, { from: 4, ...more });
+const raisedAt = (index) => ({
+  ...STAMPED,
+  raise: { index: 2, startRevision: 104 },
+  database: { index, revision: 100 + index },
+});
+const raised = () => source('2a 2b 2- 3x 3y', { ...raisedAt(5), from: 5 });
 
 /** A plan is named by its database and its WAL, and ends in "!" if it needs a salvage. */
 const CASES = {
@@ -53,6 +58,10 @@ const CASES = {
   'a higher term without writes': [source(OLD), source('2a 2b 3-'), 'yy xx xy yx'],
   'a replaced committed entry': [source('2a 2b 2c'), source('2a 2b 3x', { commit: 2 }), /entry 3/],
   'a forced start': [source(NEW, { commit: 2 }), source('2a 2b 2- 3x'), /entry 3 differs/],
+  'a write behind a raise': [source('2a 2b 2c', STAMPED), raised(), /began a new cluster/],
+  'a write behind a raise, and damage': [source('2a 2b 2c', DAMAGED), raised(), /began a new/],
+  'no write behind a raise': [source(OLD, STAMPED), raised(), 'yy'],
+  'a member that joined after a raise': [source('2a 2b 2- 3x', raisedAt(4)), raised(), 'yy xy'],
   'another bootstrap': [source('2x'), source(NEW), /^y and x have different histories: entry 1/],
   'another cluster': [source(OLD, { clusterId: '1' }), source(NEW, { clusterId: '2' }), /IDs/],
   'the same cluster': [source(OLD, { clusterId: '1' }), source(NEW, { clusterId: '1' }), 'yy xy'],
@@ -140,13 +149,4 @@ test('entries that the chosen source lacks are reported', () => {
   assert.match(doubtAbout(chosen, source(OLD, { reachedIndex: 4 })), /had reached entry 4/);
   assert.equal(doubtAbout(chosen, source(OLD, { reachedIndex: 3, commit: 1 })), undefined);
   assert.equal(doubtAbout(late(), source(OLD)), undefined);
-});
-
-test('a later recovery has a higher revision, with at most 14 digits', () => {
-  const nowMs = Date.UTC(2027, 0);
-  const floor = (nowMs / 1000) * 25_000;
-  assert.equal(recoveredRevision(5, nowMs), floor);
-  assert.equal(recoveredRevision(floor + 24_999, nowMs + 1000), floor + 25_000);
-  assert.equal(recoveredRevision(floor, nowMs), floor + nowMs);
-  assert.ok(recoveredRevision(5, Date.UTC(2096, 0)) < 1e14);
 });

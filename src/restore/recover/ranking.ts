@@ -64,9 +64,17 @@ function objectionTo(one: Source, other: Source): string | undefined {
   const conflict = clusterConflict(one, other) ?? conflictOf(one, other) ?? logConflict(one, other);
   if (conflict !== undefined) return `${names} have different histories: ${conflict}`;
   if (sharesWrite(one, other, other.lastWriteIndex)) return undefined;
+  if (wasLeftBehind(other, one))
+    return `${names} have different histories: ${one.name} began a new cluster after entry ${one.raise?.index}`;
   const isAsRecent = comparePositions(one.last, other.last) >= 0;
   if (isAsRecent && hasCommittedWrites(one, other)) return undefined;
   return `nothing proves that ${names} have the same history`;
+}
+
+/** A forced start that raises the revision skips some indexes, so the logs may have no entry that differs. */
+function wasLeftBehind({ database, lastWriteIndex }: Source, { raise }: Source): boolean {
+  if (raise === undefined) return false;
+  return (database?.revision ?? 0) < raise.startRevision && lastWriteIndex > raise.index;
 }
 
 /** A bootstrap and a restore write term 1, and every leader has a higher one. */

@@ -1,5 +1,6 @@
 // What a recovery knows of one source: a data directory, a snapshot file or a backup archive.
 
+import type { RecoverySource } from '../../cluster/restore-source.js';
 import type { History } from '../../storage/bolt/history-stamp.js';
 import type { Damage } from '../salvage/damage.js';
 import type { Span } from '../salvage/surviving-log.js';
@@ -37,6 +38,8 @@ export interface Source {
   readonly reachedIndex: number;
   /** Undefined unless it is intact. */
   readonly database: SourceDatabase | undefined;
+  /** Where its history last raised the revision. */
+  readonly raise?: RecoverySource | undefined;
   readonly hasCorruptAlarm: boolean;
   readonly damage: readonly Damage[];
   /** By index. `sample` adds those that the source has. */

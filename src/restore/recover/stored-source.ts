@@ -4,6 +4,7 @@ import { crc32c } from '../../base/crc32c.js';
 import { fromLatin1 } from '../../base/bytes.js';
 import { silentLogger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
+import { recoverySourceOf } from '../../cluster/restore-source.js';
 import { BackupError } from '../../host/object-store.js';
 import { type Examination, examine } from '../../server/examination/examine.js';
 import { checksumComplaint } from '../../server/snapshots/snapshot-copy.js';
@@ -127,6 +128,7 @@ function sourceOf(
     logFromIndex: (log.missing({ from: 1, to: lastIndex }).at(-1)?.to ?? 0) + 1,
     reachedIndex: Math.max(survey.lastIndex, lastIndex),
     database: revision === undefined ? undefined : databaseOf(newest, revision),
+    raise: recoverySourceOf({ get: (bucket, key) => newest.buckets.get(bucket)?.get(key) }),
     hasCorruptAlarm: alarmsOf(newest).includes(AlarmType.corrupt),
     samples,
     async sample(indexes) {

@@ -1,6 +1,12 @@
 // What members of different histories say to the operator.
 
-import { HISTORIES_SECTION, JOIN_ADVICE, RECOVERY_PAGE } from '../../base/operator-advice.js';
+import {
+  HISTORIES_SECTION,
+  isRaisedApart,
+  JOIN_ADVICE,
+  RAISED_REVISION_NOTE,
+  RECOVERY_PAGE,
+} from '../../base/operator-advice.js';
 
 export const CONFLICT = 'a peer has another history, so no Raft messages are exchanged with it';
 export const CONFLICT_ENDED = 'a peer of another history has stopped or changed';
@@ -15,8 +21,9 @@ const REMEDY = `This data directory may have writes that the others lack. If the
 
 export function revisionsText(own: number, theirs: number | undefined): string {
   if (theirs === undefined) return `this member has revision ${own}`;
-  const order = own === theirs ? '' : `, which is ${theirs > own ? 'newer' : 'older'}`;
-  return `this member has revision ${own}, and the other side ${theirs}${order}`;
+  const both = `this member has revision ${own}, and the other side ${theirs}`;
+  if (isRaisedApart(own, theirs)) return `${both} (${RAISED_REVISION_NOTE})`;
+  return own === theirs ? both : `${both}, which is ${theirs > own ? 'newer' : 'older'}`;
 }
 
 export function secondLeaderText(leader: string, evidence: string): string {

@@ -17,6 +17,8 @@ import type { Logger } from '../../base/log.js';
 import { hex } from '../../base/units.js';
 import type { Founding } from '../../cluster/founding.js';
 import { type MemberRecord, memberJson } from '../../cluster/member-record.js';
+import { storeRecoverySource } from '../../cluster/restore-source.js';
+import { restoredRevision } from '../../cluster/revision-floor.js';
 import { DiskError, type DiskFile, type Host } from '../../host/host.js';
 import { DamagedFile } from '../../storage/bolt/page.js';
 import { isFreeForWal, WAL_STAGING_NAME } from '../../storage/datadir.js';
@@ -56,7 +58,10 @@ export interface RestorationOptions {
   /** Who is in the new cluster, and which of them this one is. */
   readonly founding: Founding;
   readonly skipHashCheck: boolean;
-  readonly bumpRevision: number;
+  /** Undefined for the amount of `restoredRevision`. */
+  readonly bumpRevision: number | undefined;
+  /** The highest revision of an archive, once the database is built. */
+  readonly highestRevision?: (() => number) | undefined;
   /** For a recovery, in place of `bumpRevision`. */
   readonly succession?: (opened: Opened) => Succession;
   readonly walSegmentBytes: number;
@@ -215,7 +220,7 @@ class Restoration {
     const predecessors = this.succession?.predecessors ?? [];
     const bumpRevision = this.succession
       ? this.succession.revision - latestRevision(opened.records)
-      : this.options.bumpRevision;
+      : (this.options.bumpRevision ?? this.deriveBump(opened));
     const { members } = founding;
     const position = { index: this.snapshotIndex(), term: TERM };
     // As at every start, but here already: a raised revision would cover up what is missing.
@@ -229,6 +234,19 @@ class Restoration {
     }
     for (const member of members) this.tellOf(member);
     opened.backend.close(() => this.guarded(then));
+  }
+
+  /** Records the raise, which must not count as newer data beside another cluster. */
+  private deriveBump({ backend, records }: Opened): number {
+    const { founding, highestRevision } = this.options;
+    const revision = latestRevision(records);
+    const startRevision = restoredRevision(
+      { revision, highestRevision: highestRevision?.() ?? 0, memberCount: founding.members.length },
+      Math.floor(this.ports.host.clock.wallUs() / 1000),
+    );
+    const source = { clusterId: '', term: TERM, index: 0, revision: records.index.newestMain };
+    storeRecoverySource(backend, { ...source, startRevision });
+    return startRevision - revision;
   }
 
   private tellOf({ id, peerUrls, isLearner }: MemberRecord): void {

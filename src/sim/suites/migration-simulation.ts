@@ -196,7 +196,11 @@ class MigrationSimulation {
     if (prng.chance(1, 3)) await this.ordinaryFaults(2);
     await this.loseHistory(async () => {
       const small = Math.max(0, prng.below(Math.max(1, (await this.position()) - savedAt)) - 1);
-      await cluster.restore('source', snapshot, [0, small, 300, 1e9][prng.below(4)]);
+      await cluster.restore(
+        'source',
+        snapshot,
+        ([0, small, 300, 'derived'] as const)[prng.below(4)],
+      );
     });
   }
 
@@ -214,7 +218,7 @@ class MigrationSimulation {
     const snapshot = await cluster.saveSnapshot(this.destination);
     await this.ordinaryFaults(2);
     if (prng.chance(1, 2)) this.stop();
-    await cluster.restore('destination', snapshot, prng.chance(1, 2) ? 1000 : 0);
+    await cluster.restore('destination', snapshot, prng.chance(1, 2) ? 'derived' : 0);
     this.faults++;
     await this.write(1);
     await this.waitFor('has not noticed the restored destination', async () => {

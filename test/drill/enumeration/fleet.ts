@@ -83,7 +83,7 @@ export class Fleet {
     const [host] = this.named(meantFor);
     const endpoints = this.named(through).map(({ clientUrl }) => clientUrl);
     const join = `etcdctl member join --endpoints=${endpoints} --data-dir=data`;
-    const restore = `etcdutl snapshot restore last.db --data-dir=data --name=${host.name} --initial-advertise-peer-urls=${host.peerUrl} --bump-revision=1000 --mark-compacted`;
+    const restore = `etcdutl snapshot restore last.db --data-dir=data --name=${host.name} --initial-advertise-peer-urls=${host.peerUrl}`;
     const mistyped = host.peerUrl.replace('http', 'https');
     const url = mistypesUrl ? ` --initial-advertise-peer-urls=${mistyped}` : '';
     return {

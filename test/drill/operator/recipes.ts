@@ -24,8 +24,6 @@ import {
 import { ROOT_ACCOUNT, type World } from './world.js';
 import { joinedOrigin } from './supervisor.js';
 
-export const BUMP = ['--bump-revision', '1000000000', '--mark-compacted'];
-
 export function joinCredentials(world: World, endpoints: string): Flags {
   const account = { 'join-user': ROOT_ACCOUNT.user, 'join-password': ROOT_ACCOUNT.password };
   return {
@@ -242,7 +240,7 @@ export function salvage(world: World, host: Host, command: readonly string[]): A
     host.snapshotData = new Map(exitCode === 0 ? written : []);
   };
   const identity = identityFlags(world, host, { hosts: [host], token: `salvaged-${world.next()}` });
-  const restore = ['snapshot', 'restore', file, ...host.place, ...identity, ...BUMP];
+  const restore = ['snapshot', 'restore', file, ...host.place, ...identity];
   const edit = (): Flags => {
     renewBackupUrl(world);
     return { ...USUAL_FLAGS, ...backupFlag(world, host) };

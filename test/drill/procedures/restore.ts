@@ -18,7 +18,6 @@ import { type Data, type Flags, type Host, USUAL_FLAGS } from '../operator/host.
 import { perform } from '../operator/operator.js';
 import {
   backupFlag,
-  BUMP,
   continueFrom,
   identityFlags,
   movedSource,
@@ -28,6 +27,8 @@ import {
   restoration,
 } from '../operator/recipes.js';
 import type { World } from '../operator/world.js';
+
+const BUMPS = [['--bump-revision', '1000000000', '--mark-compacted'], ['--bump-revision=0']];
 
 interface Source {
   readonly prepare: (host: Host) => Action[];
@@ -85,7 +86,7 @@ function restore(world: World, random: Prng, source: Source): Action[] {
   const voters = shuffled(random, world.voters);
   const hosts = random.chance(1, 2) ? voters : voters.slice(0, 1);
   const token = random.chance(1, 2) ? `restored-${world.next()}` : undefined;
-  const bump = random.chance(1, 2) ? BUMP : [];
+  const bump = random.chance(1, 2) ? [] : BUMPS[world.next() % BUMPS.length];
   const recipes = new Map<Host, readonly Action[]>();
   const restoreCommand = restoration(world, recipes);
   let isRenewed = false;

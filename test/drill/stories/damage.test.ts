@@ -297,7 +297,8 @@ story(
     await a.run('etcdctl compact 3 --physical');
     await save(a, 'after.db', hosts);
     await stage.stop(hosts);
-    for (const host of hosts) await restore(host, host === a ? 'after.db' : 'before.db', hosts);
+    for (const host of hosts)
+      await restore(host, `${host === a ? 'after' : 'before'}.db --bump-revision=0`, hosts);
     await stage.start(hosts);
     await stage.site.sleep(1000);
     await c.stop();

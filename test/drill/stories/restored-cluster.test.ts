@@ -1,7 +1,7 @@
 // Restored members form a cluster only with those that have the same data.
 
 import assert from 'node:assert/strict';
-import { assertServe, BUMP, restore, save, stoppedCluster } from './restores.js';
+import { assertServe, BUMP, NO_WAIT, restore, save, stoppedCluster } from './restores.js';
 import { story } from './stage.js';
 
 const OTHER_DATA = /restored from other data than its peers have/;
@@ -23,8 +23,8 @@ async function restored(stage, files, names = 'abc') {
 }
 
 for (const [file, reason] of [
-  ['old.db', /restored at revisions 2 and 3/],
-  [`new.db ${BUMP}`, /restored at revisions 3 and 1003/],
+  ['old.db', /restored at revisions 100000000002 and 100000000003/],
+  [`new.db ${BUMP}`, /restored at revisions 1003 and 100000000003/],
 ])
   story(`one member restored from ${file} stays apart, and can be replaced`, async (stage) => {
     const [a, b, c] = await restored(stage, ['new.db', 'new.db', file]);
@@ -61,14 +61,14 @@ for (const [what, command] of Object.entries({
   story(`snapshots of one revision with another ${what} differ`, async (stage) => {
     const hosts = await restored(stage, ['new.db', 'new.db']);
     const [a, b, c] = hosts;
-    await restore(c, what === 'value' ? 'old.db' : 'new.db', [c]);
+    await restore(c, `${what === 'value' ? 'old' : 'new'}.db --bump-revision=0`, [c]);
     await stage.start([c]);
     await c.run(`etcdctl ${command}`);
     await save(c, 'other.db', []);
     await c.stop();
     await restore(c, 'other.db', hosts);
     for (const host of hosts) host.start();
-    await assertApart(c, /other keys, leases, users or alarms, at revision 3/);
+    await assertApart(c, /other keys, leases, users or alarms, at revision 100000000003/);
     await assertServe(stage, [a, b], 'new');
   });
 
@@ -85,14 +85,14 @@ story('restored members wait for a survivor, which doctor then continues from', 
   for (const host of [a, b, c]) await assertApart(host, ONE_RESTORED);
   assert.match(
     a.log,
-    /a peer may have newer data.*has revision 2, and the other side 4, which is newer/,
+    /a peer may have newer data.*has revision 100000000002, and the other side 4 \(a restore has raised/,
   );
   const endpoints = [a, b, c].map(({ clientUrl }) => clientUrl);
   const { code, output } = await a.attempt(`etcdctl doctor --endpoints=${endpoints}`);
   assert.equal(code, 1);
   assert.match(
     output,
-    /(\w+) \(http:..10.0.3.1:2379\) at revision 4; .* at revision 2.*etcdutl recover [^#]*# on member \1/s,
+    /at revision 100000000002; (\w+) \(http:..10.0.3.1:2379\) at revision 4.*etcdutl recover [^#]*# on member \1/s,
   );
   const stops = output.split('\n').filter((line) => /^\s*\S.*stop.* {2}# on member/.test(line));
   const best = /etcdutl recover [^#]*# on member (\w+)/.exec(output)[1];
@@ -131,7 +131,7 @@ story('an upgraded member keeps apart from members that came back empty', async 
   await stage.start(hosts);
   await stage.stop(hosts);
   for (const host of [a, b]) host.moveAside();
-  await stage.start([a, b]);
+  await stage.start([a, b], NO_WAIT);
   await a.run('etcdctl put key other');
   c.start();
   await assertApart(c, /entry \d+ differs/);
@@ -308,7 +308,7 @@ story('two members that have never met form a quorum', async (stage) => {
   const [a, b, c] = await restored(stage, ['old.db', 'old.db', 'old.db']);
   await stage.start([a, b]);
   await a.run('etcdctl put key later');
-  await a.run('etcdctl compaction 3');
+  await a.run('etcdctl compaction 100000000003');
   await a.stop();
   await stage.start([c]);
   await b.stop();

@@ -104,7 +104,7 @@ describe('Azure Blob Storage', { skip }, () => {
       const dataDir = join(folder, `at-${revision}`);
       await run(
         'etcdutl',
-        ['backup', 'restore', url, key, point, `--data-dir=${dataDir}`],
+        ['backup', 'restore', url, key, point, `--data-dir=${dataDir}`, '--bump-revision=0'],
         WITH_KEY,
       );
       const hashkv = ['hashkv', `--rev=${revision}`, '-w=json'];

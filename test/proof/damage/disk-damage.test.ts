@@ -40,7 +40,14 @@ async function salvageOutcome(t, { member: { dataDir }, truth }, isLogWhole) {
   const differing = assertReportCovers(report, salvaged, truth);
   for (const [name, program] of Object.entries({ go: GO_ETCDUTL, ts: ETCDUTL })) {
     const restored = join(folder, name);
-    const result = await run(program, 'snapshot', 'restore', path, `--data-dir=${restored}`);
+    const result = await run(
+      program,
+      'snapshot',
+      'restore',
+      path,
+      `--data-dir=${restored}`,
+      '--bump-revision=0',
+    );
     assert.equal(result.code, 0, result.stderr);
     assert.deepEqual(await contentOf(databasePath(restored)), salvaged);
   }

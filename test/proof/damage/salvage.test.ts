@@ -86,6 +86,7 @@ async function startRestored(t, path, [binary, etcdutl]) {
   const { code, stderr } = await run(
     ...[etcdutl, 'snapshot', 'restore', path, `--data-dir=${member.dataDir}`, '--name=m1'],
     ...[
+      '--bump-revision=0',
       `--initial-cluster=m1=${member.peerUrl}`,
       `--initial-advertise-peer-urls=${member.peerUrl}`,
     ],

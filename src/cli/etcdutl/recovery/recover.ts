@@ -9,6 +9,7 @@ import { hex } from '../../../base/units.js';
 import type { Founding } from '../../../cluster/founding.js';
 import { type Predecessor, succeededAt } from '../../../cluster/predecessors.js';
 import { storeRecoverySource } from '../../../cluster/restore-source.js';
+import { CLOCK_MS_MIN, recoveredRevision } from '../../../cluster/revision-floor.js';
 import type { Host } from '../../../host/host.js';
 import { BackupError } from '../../../host/object-store.js';
 import type { History } from '../../../restore/history.js';
@@ -20,7 +21,6 @@ import {
   buildDatabase,
   type Recovered,
 } from '../../../restore/recover/recovered-database.js';
-import { recoveredRevision } from '../../../restore/recover/revision-floor.js';
 import { sampleAll } from '../../../restore/recover/source.js';
 import type { DirectorySurvey } from '../../../restore/salvage/directory-survey.js';
 import type { Succession } from '../../../server/snapshots/snapshot-restoration.js';
@@ -49,8 +49,6 @@ import { withTemporaryFolder } from '../temporary-folder.js';
 
 const TARGET_FLAGS = ['data-dir', 'name', 'initial-advertise-peer-urls'];
 const TARGET_TEXT = '--data-dir, --name and --initial-advertise-peer-urls';
-/** An earlier clock has not been set. */
-const CLOCK_MS_MIN = Date.UTC(2020, 0);
 
 export async function recover(call: Call): Promise<void> {
   const { flags, operands } = call;
@@ -215,6 +213,8 @@ class Recovery {
       one.kind === 'archive' ? [] : predecessorsOf(one.survey, histories),
     );
     const replaced = old === undefined ? [] : predecessorsOf(old, histories);
+    // A restore of several members may have raised the replaced cluster past the clock.
+    const replacedRevision = old?.damage.length === 0 ? old.newest.compactRevision : 0;
     let backup: NewCluster['backup'] = 'no-archive';
     let revision = 0;
     let alarmCount = 0;
@@ -228,7 +228,7 @@ class Recovery {
       succession(opened: Opened): Succession {
         opened.backend.scan('alarm', '', undefined, () => ++alarmCount > 0);
         revision = recoveredRevision(
-          Math.max(revisionOf(opened), plans[0].log.last.index),
+          Math.max(revisionOf(opened), plans[0].log.last.index, replacedRevision),
           nowMs(),
         );
         const { last, clusterId = '' } = plans[0].log;

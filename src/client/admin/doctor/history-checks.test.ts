@@ -51,3 +51,17 @@ test('a history without a leader is continued with a recovery, also if it has a 
   const leaderless = { status: { hasLeader: false, committedIndex: 9, revision: 20 } };
   assert.equal(commandsOf('abc', { a: leaderless, b: leaderless })[0], 'etcdutl recover');
 });
+
+test('a revision that a restore has raised does not count as newer data', () => {
+  const warningsAt = (revision) => {
+    const members = [10, revision].map((each, at) => ({
+      ...{ id: `${at}`, name: `m${at}`, isUp: true, isEtcdTs: true, endpoint: `http://m${at}:1` },
+      status: { hasLeader: true, revision: each },
+      metrics: new Metrics(`etcd_server_foreign_peer{Remote="${1 - at}"} 1\n`),
+    }));
+    const choices = splitHistories({ members }).filter(({ severity }) => severity === 'info');
+    return choices.map(({ fix }) => /(may include|includes) newer data/.exec(fix)?.[1]);
+  };
+  assert.deepEqual(warningsAt(1e9), [undefined, 'includes']);
+  assert.deepEqual(warningsAt(1e11), ['may include', 'may include']);
+});

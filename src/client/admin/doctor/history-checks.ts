@@ -3,7 +3,11 @@
 // Neither a majority nor a revision proves which history the operator wants. So each one that has writes of
 // its own gets the commands that continue it, with what the others would lose.
 
-import { HISTORIES_SECTION } from '../../../base/operator-advice.js';
+import {
+  HISTORIES_SECTION,
+  isRaisedApart,
+  RAISED_REVISION_NOTE,
+} from '../../../base/operator-advice.js';
 import { replaceCommands, servingVoters, withCommands } from './commands.js';
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
 import { CONDITION, recoverSteps } from './recovery-checks.js';
@@ -82,6 +86,13 @@ function sideText(side: Side): string {
   return `${names.join(', ')} at revision ${revisionOf(side)}`;
 }
 
+function newerDataWarning(side: Side, rest: readonly Side[]): string {
+  if (rest.some((one) => isRaisedApart(revisionOf(one), revisionOf(side))))
+    return ` That may include newer data: ${RAISED_REVISION_NOTE}.`;
+  const newer = rest.filter((one) => revisionOf(one) > revisionOf(side)).map(sideText);
+  return newer.length > 0 ? ` That includes newer data: ${newer.join('; ')}.` : '';
+}
+
 function continuation(
   side: Side,
   sides: readonly Side[],
@@ -89,8 +100,7 @@ function continuation(
 ): Pick<Observation, 'fix' | 'commands'> {
   const rest = sides.filter((one) => one !== side);
   const others = rest.flat();
-  const newer = rest.filter((one) => revisionOf(one) > revisionOf(side)).map(sideText);
-  const warning = newer.length > 0 ? ` That includes newer data: ${newer.join('; ')}.` : '';
+  const warning = newerDataWarning(side, rest);
   const loss = `The writes that only ${namesOf(others)} had then remain only in member/replaced-TIME.${warning}`;
   const isListed = ({ id }: MemberFacts): boolean => side[0].memberIds?.includes(id) ?? true;
   const voters = members.filter((one) => isListed(one) && !one.isLearner);

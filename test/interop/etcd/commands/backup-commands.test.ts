@@ -73,7 +73,13 @@ test('Go etcd serves the keys, history, leases and users of a restored point', {
   ];
   execFileSync(GO_ETCDUTL, snapshot, { stdio: 'pipe' });
   const go = defaultMember(t, GO_ETCD);
-  await etcdutlBackup('restore', url, '--revision=5', `--data-dir=${go.dataDir}`);
+  await etcdutlBackup(
+    'restore',
+    url,
+    '--revision=5',
+    `--data-dir=${go.dataDir}`,
+    '--bump-revision=0',
+  );
   const restored = await start(t, go);
   assert.equal((await restored.rpc.maintenance.hashKv({})).hash, hash);
   assert.equal((await restored.kv.get('k', { revision: 3 }))?.text, 'b');

@@ -77,14 +77,15 @@ const reading: Command[] = [
 const CLUSTER = 'a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3';
 
 const restoring: Command[] = [
-  run('snapshot restore s.db --data-dir r1'),
+  run('snapshot restore s.db --data-dir r0', { differs: 'U10' }),
+  run('snapshot restore s.db --data-dir r1 --bump-revision 0'),
   run('snapshot restore s.db --data-dir r1', { status: 1 }),
-  run('snapshot restore s.db'),
-  run('snapshot restore s.db --data-dir r2 --wal-dir w2'),
+  run('snapshot restore s.db --bump-revision 0'),
+  run('snapshot restore s.db --data-dir r2 --wal-dir w2 --bump-revision 0'),
   run('snapshot restore s.db --data-dir r3 --wal-dir w2', { status: 1 }),
   run('snapshot restore s.db --data-dir r3 --bump-revision 1000 --mark-compacted'),
   run(
-    `snapshot restore s.db --data-dir r4 --name b --initial-cluster ${CLUSTER} --initial-cluster-token t --initial-advertise-peer-urls http://127.0.0.1:2`,
+    `snapshot restore s.db --data-dir r4 --bump-revision 0 --name b --initial-cluster ${CLUSTER} --initial-cluster-token t --initial-advertise-peer-urls http://127.0.0.1:2`,
     { env: { ETCD_VERIFY: 'all' } },
   ),
   run('snapshot restore s.db --data-dir n --name x', { status: 1 }),
@@ -101,8 +102,8 @@ const restoring: Command[] = [
   run('snapshot restore cut.db --data-dir n2', { status: 1 }),
   run('snapshot restore altered.db --data-dir n3', { status: 1 }),
   run('snapshot restore member/member/snap/db --data-dir n4', { status: 1 }),
-  run('snapshot restore member/member/snap/db --data-dir r5 --skip-hash-check'),
-  run('snapshot restore s.db --data-dir r6 --skip-hash-check'),
+  run('snapshot restore member/member/snap/db --data-dir r5 --skip-hash-check --bump-revision 0'),
+  run('snapshot restore s.db --data-dir r6 --skip-hash-check --bump-revision 0'),
 ];
 
 const migrating: Command[] = [

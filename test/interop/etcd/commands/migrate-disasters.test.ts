@@ -115,7 +115,7 @@ for (const [name, binary, etcdutl, skip] of [
     assert.match(await from.ctl(`${migrate} --once --resync`).output(), /0 deleted\)\nverif/);
 
     const before = await to.state();
-    await from.restore();
+    await from.restore('--bump-revision=0');
     await from.fill(30, 36);
     const refused = from.ctl(`${migrate} --once`);
     await refused.fails(/does not continue the stored position/);

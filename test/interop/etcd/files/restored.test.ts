@@ -66,7 +66,14 @@ test('every snapshot is restored by both, and served by both', { skip }, async (
       await execute(etcdctl, ['--endpoints', source.clientUrl, 'snapshot', 'save', snapshot]);
       for (const [k, etcdutl] of ETCDUTLS.entries()) {
         const dataDir = join(folder, `${i}${j}${k}`);
-        await execute(etcdutl, ['snapshot', 'restore', snapshot, '--data-dir', dataDir]);
+        await execute(etcdutl, [
+          'snapshot',
+          'restore',
+          snapshot,
+          '--data-dir',
+          dataDir,
+          '--bump-revision=0',
+        ]);
         const found = await hashOfFile(ETCDUTLS[1 - k] ?? '', join(dataDir, 'member/snap/db'));
         assert.equal(found, expected.hash, `${dataDir}: the file`);
         // Each of the eight by one server, so that each server has some of each kind.

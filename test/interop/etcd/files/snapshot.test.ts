@@ -69,7 +69,7 @@ test('snapshots under writes, restored by etcdutl', { skip }, async (t) => {
     const expected = await client.rpc.maintenance.hashKv({ revision });
     for (const [j, binary] of SERVERS.entries()) {
       const dataDir = join(folder, `restored-${i}-${j}`);
-      etcdutl('snapshot', 'restore', path, '--data-dir', dataDir);
+      etcdutl('snapshot', 'restore', path, '--data-dir', dataDir, '--bump-revision=0');
       const restored = clientOf(t, await startServer(t, { binary, dataDir }));
       const { hash, compactRevision } = await restored.rpc.maintenance.hashKv({ revision });
       assert.deepEqual(
