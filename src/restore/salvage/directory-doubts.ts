@@ -43,7 +43,7 @@ function foreignLog({ log, newest, paths }: DirectorySurvey): string | undefined
   return `the WAL in ${paths.walDir} belongs to member ${id}, which the database does not list; it may be from another cluster`;
 }
 
-function mayHaveV2Keys(directory: DirectorySurvey): boolean {
+export function mayHaveV2Keys(directory: DirectorySurvey): boolean {
   const { host, log, damage } = directory;
   for (const entry of log.entries({ from: 1, to: log.lastIndex }))
     if (decodeV2Request(entry)?.path.startsWith(`${KEYS_PATH}/`)) return true;

@@ -34,8 +34,9 @@ export function checkV2Copy(store: V2Store, context: CopyContext): string | unde
   if (!store.isInUse) return undefined;
   const { database, member } = context;
   const hasV3Authentication = database?.backend.get('auth', 'authEnabled')?.[0] === 1;
+  const keys = member.discardsV2Keys ? undefined : checkKeys(store, context);
   const problems = [
-    !member.discardsV2Keys && checkKeys(store, context),
+    keys && `${keys.problem}${keys.advice}`,
     member.servesV2 &&
       store.hasAuthentication &&
       !hasV3Authentication &&
@@ -45,12 +46,26 @@ export function checkV2Copy(store: V2Store, context: CopyContext): string | unde
   return problems.filter(Boolean).join('. Also, ') || undefined;
 }
 
+/** What a database alone lacks of the v2 keys, without a remedy. */
+export function uncopiedV2Keys(
+  store: V2Store,
+  database: CopyContext['database'],
+  nowMs: number,
+): string | undefined {
+  const member = { servesV2: true, discardsV2Keys: false };
+  return checkKeys(store, { database, member, nowMs })?.problem;
+}
+
 function checkKeys(
   { tree }: V2Store,
   { database, member, nowMs }: CopyContext,
-): string | undefined {
+): { readonly problem: string; readonly advice: string } | undefined {
   if (tree.isPartial && member.servesV2)
-    return `the v2 keys of etcd 3.5 are unknown, because etcd-ts 0.3.0 or older left them out of a snapshot; stop the v2 clients, run \`etcdctl copy-v2\` against a 3.5 member if its keys have changed, and ${DISCARD}, which keeps the copy`;
+    return {
+      problem:
+        'the v2 keys of etcd 3.5 are unknown, because etcd-ts 0.3.0 or older left them out of a snapshot',
+      advice: `; stop the v2 clients, run \`etcdctl copy-v2\` against a 3.5 member if its keys have changed, and ${DISCARD}, which keeps the copy`,
+    };
   const isLive = (expirationMs: number): boolean =>
     expirationMs === 0 || expirationMs > nowMs + EXPIRATION_SLACK_MS;
   const root = tree.get(KEYS_PATH) ?? fail('the root of the keys cannot be deleted');
@@ -67,7 +82,10 @@ function checkKeys(
   const files = nodes.filter(({ children }) => children === undefined);
   if (!isComplete || copy.has(V2_COPYING_KEY.slice(V2_PREFIX.length))) {
     if (files.length === 0) return undefined;
-    return `the cluster has v2 keys that were not copied completely (${listOf(files.map(pathOf))}); ${copyAdvice(files)}, or ${DISCARD} to lose them`;
+    return {
+      problem: `the cluster has v2 keys that were not copied completely (${listOf(files.map(pathOf))})`,
+      advice: `; ${copyAdvice(files)}, or ${DISCARD} to lose them`,
+    };
   }
   const changed = nodes
     .filter((node) => node.children === undefined || !node.path.includes('/_'))
@@ -82,9 +100,11 @@ function checkKeys(
   if (changed.length + deleted.length === 0) return undefined;
   const problem = `the v2 keys differ from their copy (${listOf([...changed.map(pathOf), ...deleted])})`;
   // After a restore the v2 store is empty too, and the copy is all that is left.
-  return files.length === 0
-    ? `${problem}: Go etcd has none. To keep the copy, ${DISCARD}; only if clients deleted all v2 keys, run \`etcdctl del --prefix ${V2_PREFIX}/\` on Go etcd`
-    : `${problem}; ${copyAdvice(files)} again, which says how to replace the old copy, or ${DISCARD} to keep the copy as it is`;
+  const advice =
+    files.length === 0
+      ? `: Go etcd has none. To keep the copy, ${DISCARD}; only if clients deleted all v2 keys, run \`etcdctl del --prefix ${V2_PREFIX}/\` on Go etcd`
+      : `; ${copyAdvice(files)} again, which says how to replace the old copy, or ${DISCARD} to keep the copy as it is`;
+  return { problem, advice };
 }
 
 function readCopy(database: CopyContext['database']): Map<string, V2Node> {

@@ -54,6 +54,11 @@ export const RECOVER: CommandRow<Call> = {
       'bool',
       'Let the cluster upload to the source archive although its peer URL is new; not for a clone',
     ),
+    flag(
+      'discard-v2-keys',
+      'bool',
+      'Recover a directory of etcd 3.5 without the v2 keys that etcdctl copy-v2 has not copied',
+    ),
     ALLOW_AUTH_OFF,
   ],
   load: async () => (await import('./recover.js')).recover,

@@ -22,6 +22,9 @@ import {
   type Recovered,
 } from '../../../restore/recover/recovered-database.js';
 import { sampleAll } from '../../../restore/recover/source.js';
+import type { StoredSource } from '../../../restore/recover/stored-source.js';
+import { findV2Loss } from '../../../restore/recover/v2-loss.js';
+import { mayHaveV2Keys } from '../../../restore/salvage/directory-doubts.js';
 import type { DirectorySurvey } from '../../../restore/salvage/directory-survey.js';
 import type { Succession } from '../../../server/snapshots/snapshot-restoration.js';
 import { type Opened, revisionOf } from '../../../server/state/open-database.js';
@@ -49,6 +52,8 @@ import { withTemporaryFolder } from '../temporary-folder.js';
 
 const TARGET_FLAGS = ['data-dir', 'name', 'initial-advertise-peer-urls'];
 const TARGET_TEXT = '--data-dir, --name and --initial-advertise-peer-urls';
+const V2_REMEDY =
+  'To keep them, start Go etcd on a copy of that directory with --force-new-cluster and --enable-v2, run "etcdctl copy-v2", stop it and recover from the copy. To continue without them, add --discard-v2-keys';
 
 export async function recover(call: Call): Promise<void> {
   const { flags, operands } = call;
@@ -120,7 +125,8 @@ class Recovery {
     const plans = await this.plan();
     const [plan] = plans;
     const isPoint = Object.keys(goalOf(this.call)).length > 0;
-    if (plan.isIntact && !isPoint) this.print(choiceLines(this.sources, { plan, doubts: [] }));
+    const isSettled = plan.isIntact && !isPoint && this.v2Source(plan) === undefined;
+    if (isSettled) this.print(choiceLines(this.sources, { plan, doubts: [] }));
     else await withTemporaryFolder('etcd-recover-', (path) => this.build(plans, join(path, 'db')));
     this.print([
       '',
@@ -280,8 +286,23 @@ class Recovery {
       this.print(['', `salvage of ${plan.log.name}:`, ...findingLines(report)]);
       throw undecided(`${plan.log.name} is the most recent, but has lost data`);
     }
+    const v2Source = this.v2Source(plan);
+    const v2Loss = v2Source && (await findV2Loss(this.host, v2Source.survey, path));
+    if (v2Loss)
+      throw failure(
+        `the new cluster would lack the v2 keys of ${v2Source.name}: ${v2Loss}. Nothing was written. ${V2_REMEDY}`,
+      );
     this.print(choiceLines(this.sources, recovered));
     return recovered;
+  }
+
+  /** The newest directory, if it may have v2 keys. A snapshot or an archive has none, even if it is newer. */
+  private v2Source({ log }: Plan<AnySource>): StoredSource | undefined {
+    if (this.call.flags.boolean('discard-v2-keys')) return undefined;
+    const newest = [log, ...this.sources.toSorted((a, b) => b.last.index - a.last.index)].find(
+      (source): source is StoredSource => source.kind === 'directory',
+    );
+    return newest && mayHaveV2Keys(newest.survey) ? newest : undefined;
   }
 
   /**
