@@ -25,9 +25,9 @@ import { newEntry } from '../wire/gen/raftpb.js';
 import { ProtobufError } from '../wire/protobuf.js';
 import { checkBackend, checkRevisions } from '../server/examination/boot-checks.js';
 import { newMemberMetrics } from '../server/metrics/metrics.js';
-import { ApplyLoop } from '../server/state/apply.js';
+import type { ApplyLoop } from '../server/state/apply.js';
+import { offlineApplyLoop } from '../server/state/offline-apply.js';
 import { type Opened, openDatabase } from '../server/state/open-database.js';
-import { RequestIds } from '../server/state/request-ids.js';
 import { closeState, type State, StateBuilding } from '../server/state/state.js';
 import { guardedFile, guardedHost } from './guarded-host.js';
 import { StateSummary } from './state-summary.js';
@@ -192,27 +192,11 @@ export class DatabaseCopy {
   }
 
   private newLoop(state: State): ApplyLoop {
-    return new ApplyLoop({
+    return offlineApplyLoop(state, {
       host: this.host,
-      log,
       metrics: this.metrics.server,
-      slowMs: Number.POSITIVE_INFINITY,
-      ids: new RequestIds(0n, 0),
-      state: () => state,
-      fitsQuota: () => true,
       bcryptCost: this.member.bcryptCost,
       applyConfChange: () => fail('an archive has no configuration changes'),
-      responseOf: () => undefined,
-      isWaiting: () => false,
-      resolve: ignore,
-      onReconfigured: ignore,
-      raiseNoSpace: ignore,
-      onTermOpened: ignore,
-      onMembersChanged: ignore,
-      onClusterVersion: ignore,
-      onLeaseRevoked: ignore,
-      txnObserver: ignore,
-      onApplied: ignore,
     });
   }
 }

@@ -70,7 +70,7 @@ export const MEMBER_ENTRIES = {
     purpose: 'The last start had `--force-new-cluster`',
     writer: 'A start with that flag',
     damage:
-      'Only its existence counts. Without it, the flag acts again. With [two voters](../internals/RESTORE.md#forcing-a-new-cluster), it can also act beside the file.',
+      'Only its existence counts. Without it, the flag acts again. With [two voters and `--restore-check=false`](../internals/RESTORE.md#forcing-a-new-cluster), it also acts beside the file.',
   },
   repair: {
     purpose: 'The progress of a replacement',

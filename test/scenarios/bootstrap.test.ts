@@ -77,7 +77,6 @@ test('one member of three goes on alone, with its ids and every key that it has'
   cluster.time.advance(200);
   // Acknowledged, and the followers do not know yet that it is committed.
   assert.equal(cluster.leader().put('k', 'kept').kind, 'put');
-  const hash = cluster.leader().hash();
   const left = cluster.follower();
   assert.ok(left.running().committedIndex < cluster.leader().running().committedIndex);
   const { localId, clusterId } = left.running();
@@ -94,7 +93,7 @@ test('one member of three goes on alone, with its ids and every key that it has'
     [[urlOf(name)]],
   );
   assert.equal(membership.removedIds().length, 2);
-  assert.equal(alone.hash(), hash);
+  assert.ok(alone.running().state.store.currentRevision > 1e9, 'the revision is raised');
   assert.equal(alone.get('k'), 'kept');
   assert.equal(alone.put('k', 'alone').kind, 'put');
   alone.abandon();

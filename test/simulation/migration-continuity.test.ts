@@ -219,7 +219,7 @@ scenario(
     await stage.write(() => 'other', 0, 10);
     await stage.elect(2);
     await stage.compact();
-    assert.deepEqual(await stage.refuses(/--force-new-cluster/), [1, 0]);
+    assert.deepEqual(await stage.refuses(/its revision grew by/), [1, 0]);
   },
   3,
 );

@@ -8,7 +8,7 @@ type Graph = ReadonlyMap<string, Iterable<string>>;
 /** A folder imports only folders before it in its list. */
 const FOLDER_ORDERS: Readonly<Record<string, string>> = {
   server:
-    'metrics v2-store state examination requests consensus failover leases membership reclaim maintenance origin boot repair snapshots replication backup',
+    'metrics v2-store state examination requests consensus failover leases membership reclaim maintenance origin snapshots boot repair replication backup',
   client: 'calls transport streams keyspace recipes admin web',
 };
 

@@ -36,6 +36,7 @@ const flagsOf = (ids) => ({
   pageCacheBytes: 65_536,
   valueCacheBytes: 65_536,
   lockWaitMs: 50,
+  waitsForInitialMembers: false,
 });
 
 class Machine extends ScriptedPeers {
@@ -245,12 +246,13 @@ test('--force-new-cluster acts, is ignored or refuses, and a start records the f
   const marked = { ...files, [MARKER]: '' };
   const moved = { ...FORCE, advertisePeerUrls: [urlOf(9)] };
   for (const [name, directory, options, expected, isMarked] of [
-    ['forced', files, FORCE, /5 of 5/, true],
+    // Two removals, and the index of the raised revision.
+    ['forced', files, FORCE, /6 of 6/, true],
     [
       'forced with little memory for the log',
       without(files, '/snap/'),
       { ...FORCE, raftLogBytes: 1 },
-      /5 of 5/,
+      /6 of 6/,
       true,
     ],
     ['left in place', marked, FORCE, /3 of 3/, true],
@@ -280,7 +282,7 @@ test('a third voter prevents a second force until its removal is committed', () 
     wal.append({ entries, hardState }, () => wal.close(() => backend.abandon()));
     machine.time.advance(10);
     const marked = new Machine(undefined, { ...machine.files(), [MARKER]: '' });
-    assert.match(summaryOf(marked.boot(FORCE)), expected);
+    assert.match(summaryOf(marked.boot({ ...FORCE, checksRestore: false })), expected);
   }
 });
 

@@ -41,7 +41,8 @@ import { type Decision, decide, type Finding } from '../examination/findings.js'
 import { heal } from './healing.js';
 import { bootstrap } from './bootstrap.js';
 import type { BootstrapDone, BootstrapPorts } from './join.js';
-import { examineForce, recordForceFlag } from './force-guard.js';
+import { examineForce, mayLackWrites, recordForceFlag } from './force-guard.js';
+import { type ForcedData, saveForcedSnapshot } from './forced-snapshot.js';
 import { type ForcedLog, forceNewCluster, membersAfter } from './force-new-cluster.js';
 import { type CommittedRemovals, committedRemovals } from '../consensus/committed-removals.js';
 import { findOrigin, type OriginStep, storeOrigin } from '../origin/database-origin.js';
@@ -345,12 +346,15 @@ class Boot {
     const ids = { clusterId: replay.clusterId, localId: replay.nodeId };
     const membership = new Membership({ store: backend, ...ids, learnersMax: member.learnersMax });
     repairMembership(this.v2Store, membership, log);
-    const resume = (isForced: boolean): void => {
+    const resume = (isForced: boolean, raises = false): void => {
       const forced = isForced ? forceNewCluster(backend, replay, log) : undefined;
       if (typeof forced === 'string') this.refuse(forced, { kind: 'second-cluster' });
       else {
         this.prepare(replay);
-        this.run(storeOrigin, opened, () => this.resume(opened, replay, { founding, forced }));
+        this.run(storeOrigin, opened, () => {
+          if (forced && raises) this.raise({ opened, replay, forced, v2Store: this.v2Store });
+          else this.resume(opened, replay, { founding, forced });
+        });
       }
     };
     const mayForce = founding === undefined && member.forceNewCluster;
@@ -366,7 +370,11 @@ class Boot {
     });
   }
 
-  private decideForce(opened: Opened, replay: WalReplay, next: (isForced: boolean) => void): void {
+  private decideForce(
+    opened: Opened,
+    replay: WalReplay,
+    next: (isForced: boolean, raises: boolean) => void,
+  ): void {
     const { backend } = opened;
     const committed = replay.entries.filter(({ index }) => index <= replay.hardState.commit);
     const forced = {
@@ -376,7 +384,23 @@ class Boot {
     };
     this.opening = examineForce(this.options, forced, (result) => {
       if (typeof result === 'string') this.refuse(result, { kind: 'second-cluster' });
-      else this.guarded(() => next(result));
+      else
+        this.guarded(() => next(result, mayLackWrites(forced, this.options.member.checksRestore)));
+    });
+  }
+
+  /** The boot then begins again, and finds a single member with a snapshot to install. */
+  private raise(data: ForcedData): void {
+    const { paths, tokens } = this;
+    assert(typeof tokens !== 'string', 'a boot without tokens is refused at once');
+    this.created = data.opened;
+    const ports = { ...this.options, paths, tokens, wal: this.walOptions() };
+    this.opening = saveForcedSnapshot(ports, data, (error) => {
+      this.opening = undefined;
+      this.release();
+      this.created = undefined;
+      if (error === undefined) this.start();
+      else this.refuse(error);
     });
   }
 

@@ -15,7 +15,7 @@ import {
   urlOf,
 } from '../../../test/doubles/scripted-peers.js';
 import { LOADING } from '../origin/peer-report.js';
-import { examineForce, recordForceFlag } from './force-guard.js';
+import { examineForce, mayLackWrites, recordForceFlag } from './force-guard.js';
 
 const MARKER = '/data/member/forced';
 const MOVED = { advertisePeerUrls: [urlOf(9)] };
@@ -93,33 +93,36 @@ test('the marker and the address decide before any peer does', () => {
   ]);
 });
 
-test('one of two voters is forced again, unless its peer responds', () => {
+test('with at most two voters, --restore-check=false lets the flag act at every start', () => {
   const IGNORED = /^ignore .*earlier start/;
-  const opensAfter = (requests) => ({
-    '/members': () => (requests-- > 0 ? undefined : { status: 503 }),
-  });
+  const unchecked = { members: '1 2', isMarked: true, options: { checksRestore: false } };
   assertDecisions(
     [
+      ['by default', { options: {} }, IGNORED],
       ['the peer is down', {}, 'force'],
-      ['the peer hangs', { peers: { 2: { '/members': { delayMs: 9000 } } } }, 'force'],
-      ['the peer has no quorum', { peers: { 2: NO_QUORUM } }, IGNORED],
-      ['the peer opens its port in time', { peers: { 2: opensAfter(10) } }, IGNORED],
-      ['the peer opens its port too late', { peers: { 2: opensAfter(11) } }, 'force'],
-      ['only a learner responds', { members: '3l 1 2', peers: { 3: NO_QUORUM } }, 'force'],
-      ['the promotion of the peer may be committed', { committed: '1 2l' }, 'force'],
+      ['the peer runs', { peers: { 2: quorum('1 2') }, isMarked: false }, 'force'],
+      ['one voter and a learner', { members: '1 2l' }, 'force'],
+      ['two voters and a learner', { members: '3l 1 2' }, 'force'],
+      ['three voters', { members: '1 2 3' }, IGNORED],
       ['a third voter may not be removed yet', { committed: '1 2 3' }, IGNORED],
       ['a third voter may be added', { members: '1 2 3', committed: '1 2' }, IGNORED],
-      ['this is the learner of two voters', { members: '1l 2 3' }, IGNORED],
-      ['this is the learner of one voter', { members: '1l 2' }, IGNORED],
-      ['this is a copy', { options: MOVED }, /^refuse .*earlier start/],
-    ].map(([name, row, expected]) => [name, { members: '1 2', isMarked: true, ...row }, expected]),
+    ].map(([name, row, expected]) => [name, { ...unchecked, ...row }, expected]),
   );
-  const { world } = start({ members: '1 2', isMarked: true, peers: { 2: NO_QUORUM } });
-  world.result();
-  assert.deepEqual(world.asked, ['1 /members', '2 /members']);
-  for (const delayMs of [0, 1, 50, 102]) {
-    const { world, pending } = start({ members: '1 2', isMarked: true });
-    world.assertCancels(pending, delayMs);
+  const { world, pending } = start(unchecked);
+  world.assertCancels(pending);
+});
+
+test('a member may lack writes beside another voter, unless a cluster manager has two', () => {
+  for (const [members, committed, expected] of [
+    ['1 2l 3l', '1 2l 3l', [false, false]],
+    ['1 2', '1 2l', [true, false]],
+    ['1 2 3', '1 2', [true, true]],
+    ['1 2', '1 2 3', [true, true]],
+    ['1l 2', '1l 2', [true, true]],
+  ]) {
+    const forced = { members: membersOf(members), committedMembers: membersOf(committed) };
+    const lacks = (checks) => mayLackWrites({ ...forced, replay: { nodeId: 1n } }, checks);
+    assert.deepEqual([true, false].map(lacks), expected, members);
   }
 });
 

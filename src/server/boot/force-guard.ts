@@ -4,12 +4,12 @@
 // It is needless beside `member/forced`, which shows that the previous start had it too, and beside a
 // quorum that is proven to continue this member's history. Otherwise second-cluster-rule.ts decides.
 //
-// One of two voters has every committed entry, and Pacemaker forces it at each loss of its peer. So there
-// the flag acts despite `member/forced`, if the peer does not respond.
+// Pacemaker forces one of two voters at each loss of its peer, and fences that peer itself. So with at most
+// two voters, --restore-check=false lets the flag act at every start, as in Go etcd.
 
 import type { Logger } from '../../base/log.js';
 import { SECOND_CLUSTER_SECTION } from '../../base/operator-advice.js';
-import { hex } from '../../base/units.js';
+import { hex, type MemberId } from '../../base/units.js';
 import type { MemberRecord } from '../../cluster/member-record.js';
 import { movedUrls } from '../../cluster/own-peer-urls.js';
 import { type Disk, DiskError } from '../../host/host.js';
@@ -19,7 +19,7 @@ import { writeMarkerFile } from '../../storage/small-file.js';
 import type { WalReplay } from '../../storage/wal/wal-replay.js';
 import type { Question } from '../consensus/ask-member.js';
 import type { BootstrapPorts } from './join.js';
-import { awaitResponse, findResponder, searchQuorum } from './quorum-search.js';
+import { findResponder, searchQuorum } from './quorum-search.js';
 
 const MARKER_TEXT =
   'The last start had --force-new-cluster, so the next one ignores that flag. To force a new cluster again, delete this file.\n';
@@ -41,6 +41,8 @@ export function examineForce(
   forced: ForcedMember,
   done: (result: string | boolean) => void,
 ): Question {
+  if (!ports.member.checksRestore && votersOf(forced).size <= 2)
+    return ports.host.timers.after(0, () => done(true));
   const { paths, replay, members, revision, history } = forced;
   const { nodeId, clusterId, lastTerm: term, lastIndex: index } = replay;
   const file = entryPath(paths, 'forced');
@@ -54,19 +56,13 @@ export function examineForce(
 
   if (others.length > 0 && ports.host.disk.stat(file) !== undefined) {
     const cause = '--force-new-cluster is still set from an earlier start';
-    const peer = soleOtherVoter(forced);
-    let pending = findResponder(ports, stored, clusterId, (responder) => {
+    return findResponder(ports, stored, clusterId, (responder) => {
       const step = responder
         ? `Another process serves at ${stored.join()}, so this is a copy: delete ${file} and start again`
         : `This process is not reachable at ${stored.join()}. Unless it is a copy, remove the flag`;
-      if (responder !== 'self') done(`${cause}. ${step}. ${SECOND_CLUSTER_SECTION}`);
-      else if (peer === undefined) ignore(cause);
-      else
-        pending = awaitResponse(ports, peer.peerUrls, (isUp) =>
-          isUp ? ignore(cause) : done(true),
-        );
+      if (responder === 'self') ignore(cause);
+      else done(`${cause}. ${step}. ${SECOND_CLUSTER_SECTION}`);
     });
-    return { cancel: () => pending.cancel() };
   }
 
   const position = { term, index, revision, clusterId: hex(clusterId) };
@@ -78,13 +74,19 @@ export function examineForce(
   });
 }
 
-/** Defined if this member is one of two voters. A third one counts until its removal is committed. */
-function soleOtherVoter(forced: ForcedMember): MemberRecord | undefined {
-  const { members, committedMembers, replay } = forced;
+/**
+ * Whether others can have acknowledged a write without this member. One of two voters needs a forced
+ * start for that, which a cluster manager rules out: it forces the voter with the higher revision.
+ */
+export function mayLackWrites(forced: ForcedMember, checksRestore: boolean): boolean {
+  const voters = votersOf(forced);
+  return voters.size > (checksRestore ? 1 : 2) || !voters.has(forced.replay.nodeId);
+}
+
+/** A voter counts until its removal is committed. */
+function votersOf({ members, committedMembers }: ForcedMember): Set<MemberId> {
   const voters = [...members, ...committedMembers].filter(({ isLearner }) => !isLearner);
-  const ids = new Set(voters.map(({ id }) => id));
-  const isOneOfTwo = ids.size === 2 && ids.has(replay.nodeId);
-  return isOneOfTwo ? voters.find(({ id }) => id !== replay.nodeId) : undefined;
+  return new Set(voters.map(({ id }) => id));
 }
 
 /** Call it once the flag has had its effect. A member that cannot record it still starts. */

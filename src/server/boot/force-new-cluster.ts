@@ -4,7 +4,7 @@
 // that what follows is an ordinary start of an only voter. Cluster and member keep their ids.
 // Removals come after our own change, if we are no voter: there must always be one. The new entries
 // and a state that commits them go down in one write; a crash before it leaves the old cluster,
-// after it the new one.
+// after it the new one. A member that may lack writes applies them offline instead (forced-snapshot.ts).
 //
 // etcd drops entries that the member does not know to be committed. But the leader answers a client
 // before it tells its followers, and a commit is written with the next entries only: there may be

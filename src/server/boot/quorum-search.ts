@@ -149,25 +149,6 @@ export function findResponder(
   return askMember(askingOf(ports), { urls, path: '/members' }, parse, done);
 }
 
-/** Any response counts. A member that starts together with this one gets an election timeout to open its port. */
-export function awaitResponse(
-  ports: BootstrapPorts,
-  urls: readonly string[],
-  done: (hasResponded: boolean) => void,
-): Question {
-  const { clock, timers } = ports.host;
-  const endUs = clock.monotonicUs() + ports.member.electionTimeoutMs * 1000;
-  const onResponse = (hasResponded = false): void => {
-    if (hasResponded || clock.monotonicUs() >= endUs) done(hasResponded);
-    else pending = timers.after(RETRY_MS, ask);
-  };
-  const ask = (): void => {
-    pending = askMember(askingOf(ports), { urls, path: '/members' }, () => true, onResponse);
-  };
-  let pending: Question = timers.after(0, ask);
-  return { cancel: () => pending.cancel() };
-}
-
 function askingOf(ports: BootstrapPorts): Asking {
   return { ...ports, timeoutMs: ELECTIONS_AWAITED * ports.member.electionTimeoutMs };
 }

@@ -69,7 +69,7 @@ function clearBucket(backend: Backend, bucket: BucketName): void {
   for (const key of keys) backend.delete(bucket, key);
 }
 
-function raiseRevision(
+export function raiseRevision(
   backend: Backend,
   { latest, by }: { readonly latest: Revision; readonly by: number },
   log: Logger,

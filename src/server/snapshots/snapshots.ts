@@ -2,13 +2,15 @@
 // members that are too far behind, and the one that it is sent when it is.
 
 import type { Logger } from '../../base/log.js';
-import type { Index, Term } from '../../base/units.js';
+import type { Index, MemberId, Term } from '../../base/units.js';
 import type { Host } from '../../host/host.js';
 import type { PeerTransport, SnapshotTarget } from '../../peer/ports.js';
-import type { StorageAppend } from '../../raft/raft.js';
+import type { MemoryStableLog, Raft, StorageAppend } from '../../raft/raft.js';
+import type { DataDirPaths } from '../../storage/datadir.js';
 import { SnapshotFiles } from '../../storage/snapshot-file.js';
+import type { Wal } from '../../storage/wal/wal.js';
 import type { Message } from '../../wire/gen/raftpb.js';
-import type { Booted } from '../boot/boot.js';
+import type { MemberMetrics } from '../metrics/metrics.js';
 import type { MemberOptions } from '../../config/member-options.js';
 import { databaseOptions, type Opened } from '../state/open-database.js';
 import { type CatchUpFacts, catchUpBound } from './catch-up-bound.js';
@@ -21,7 +23,15 @@ export interface SnapshotsPorts {
   readonly host: Host;
   readonly log: Logger;
   readonly options: MemberOptions;
-  readonly booted: Booted;
+  readonly booted: {
+    readonly paths: DataDirPaths;
+    readonly localId: MemberId;
+    readonly wal: Wal;
+    readonly raft: Raft;
+    readonly raftLog: MemoryStableLog;
+    readonly snapshotIndex: Index;
+    readonly metrics: MemberMetrics;
+  };
   readonly state: () => State;
   /** A state on a database that was received. */
   readonly build: (opened: Opened) => StateBuilding;

@@ -67,7 +67,6 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   force: {
     before: QUORUM_LOSS,
     steps: [STOP_ALL, step('stop force', 'a'), ...JOINS],
-    reusesRevisions: true,
   },
   clone: { before: [], steps: [step('clone start', 'd'), step('add start', 'e', 'd')] },
   'go back': { before: [STOP_ALL, step('recover start', 'c')], steps: RECOVERY },

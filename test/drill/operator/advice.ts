@@ -90,6 +90,7 @@ const STARTS: readonly Row<Start>[] = [
   [/missing from --initial-advertise-peer-urls/, replaceIfQuorum],
   [/the WAL is there, but the database is not/, replaceIfQuorum],
   [/the WAL is missing from/, withItsData],
+  [/failed to write a second database.*Correct that and start again/, ({ again }) => [again]],
   [
     /\b(?:remove|drop) (?:the flag )?--([a-z-]+)/i,
     ({ host, match }) => [start(host, { edit: without(match[1]) })],
@@ -120,6 +121,10 @@ const COMMANDS: readonly Row<Command>[] = [
   [
     /Error: (\S+) was rejected.*accept the damage with --base-snapshot/,
     ({ again, match }) => [{ ...again, args: [...now(again.args), '--base-snapshot', match[1]] }],
+  ],
+  [
+    /would lack the v2 keys.*add (--discard-v2-keys)/,
+    ({ again, match }) => [{ ...again, args: [...now(again.args), match[1]] }],
   ],
   [/(check|correct) (--data-dir (and|or) )?--wal-dir/, ({ again }) => [again]],
   [/stop the member first/, ({ host, again }) => [stop(host), again]],

@@ -64,8 +64,7 @@ for (const original of ['runs', 'is stopped'])
     await a.run('etcdctl put later value');
     if (original === 'is stopped') await c.stop();
     await stage.start([copy], `${FORCE} --feature-gates=InitialCorruptCheck=true`);
-    assert.doesNotMatch(copy.log, /starting remote peer|initial corruption check/);
-    // Its database has not stored the removals yet.
+    assert.doesNotMatch(copy.log, /starting remote peer|failed hash kv request/);
     await copy.stop('SIGKILL');
     await stage.start([copy]);
     assert.doesNotMatch(copy.log, /starting remote peer/);

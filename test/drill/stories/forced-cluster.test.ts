@@ -1,4 +1,4 @@
-// --force-new-cluster acts once, however long it stays in a member's flags. Two voters are the exception.
+// --force-new-cluster acts once, however long it stays in a member's flags. Two voters can opt out.
 
 import assert from 'node:assert/strict';
 import { story } from './stage.js';
@@ -42,17 +42,45 @@ story('a flag that was left in place removes no member, running or not', async (
   await assertWhole([a, b, c]);
 });
 
-story('one of two voters is forced at each loss of its peer, and only then', async (stage) => {
+story('a flag that was left on one of two voters does not split them', async (stage) => {
   const [a, b] = stage.hosts('ab');
   await stage.start([a], FORCE);
+  await stage.join(b, a);
+  await stage.stop([a, b]);
+  await stage.start([b], FORCE);
+  await b.run('etcdctl put key acknowledged');
+  await stage.stop([b]);
+  a.start(FORCE);
+  await a.logged(/ignoring --force-new-cluster/);
+  await stage.site.sleep(10_000);
+  assert.equal(a.isServing, false);
+});
+
+story(
+  'the second of two voters that is forced passes the revisions of the first',
+  async (stage) => {
+    const [a, b] = stage.hosts('ab');
+    await stage.bootstrap([a, b]);
+    await stage.stop([a, b]);
+    const revisions = [];
+    for (const host of [a, b]) {
+      await stage.start([host], FORCE);
+      revisions.push(JSON.parse(await host.run('etcdctl put key value -w json')).header.revision);
+      await stage.stop([host]);
+    }
+    assert.ok(revisions[1] > revisions[0], `${revisions}`);
+  },
+);
+
+story('with --restore-check=false, one of two voters is forced at each start', async (stage) => {
+  const [a, b] = stage.hosts('ab');
+  const flags = `${FORCE} --restore-check=false`;
+  await stage.start([a], flags);
   for (const value of ['first', 'second']) {
     await stage.join(b, a);
-    await stage.stop([a]);
-    await stage.start([a], FORCE);
-    assert.match(a.log, /ignoring --force-new-cluster/);
     await b.run(`etcdctl put key ${value}`);
     await stage.stop([b, a]);
-    await stage.start([a], FORCE);
+    await stage.start([a], flags);
     assert.equal(await a.get('key'), value);
     assert.equal((await a.members()).length, 1);
   }

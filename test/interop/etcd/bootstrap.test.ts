@@ -203,11 +203,12 @@ test('--force-new-cluster leaves the same members, ids and content', { skip }, a
 
 async function describe(client: Client) {
   const { members, header } = await client.rpc.cluster.memberList({});
-  const { hash } = await client.rpc.maintenance.hashKv({});
+  // etcd-ts raises the revision and compacts, so the hashes differ.
+  const { kvs } = await client.rpc.kv.range({ key: '\0', rangeEnd: '\0' });
   const { clusterId, memberId } = header ?? {};
   return {
     members: members.map(({ id, name, peerUrls }) => ({ id, name, peerUrls })),
-    hash,
+    kvs,
     ids: [clusterId, memberId],
   };
 }
