@@ -209,7 +209,7 @@ for (const [part, damage] of Object.entries(DAMAGES)) {
   for (const [count, log] of [[2], [20], [60, { snapshotCount: 5, snapshotCatchupEntries: 2 }]])
     scenario(
       `a ${part} is not repaired from another history of ${count} writes`,
-      { ...log },
+      { ...log, waitsForInitialMembers: false },
       async (stage, victim) => {
         for (const member of stage.members) await stage.stop(member);
         damage(victim);
