@@ -24,10 +24,12 @@ const createRequire = (path) => standalone?.requireAsset ?? module.constructor.c
 const uid = process.geteuid?.();
 
 function standardParent(name) {
-  const { CACHE_DIRECTORY, LOCALAPPDATA } = process.env;
+  const { CACHE_DIRECTORY, LOCALAPPDATA, XDG_RUNTIME_DIR } = process.env;
   if (uid === undefined) return LOCALAPPDATA;
   // systemd sets it, to a list.
-  return name === 'etcd' ? CACHE_DIRECTORY?.split(':')[0] : undefined;
+  if (name === 'etcd' && CACHE_DIRECTORY) return CACHE_DIRECTORY.split(':')[0];
+  // A login session has it. Container runtimes do not set it.
+  return XDG_RUNTIME_DIR;
 }
 
 function cacheFolder(name) {

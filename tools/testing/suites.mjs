@@ -58,6 +58,8 @@ export function testArguments(files) {
  */
 export function suiteEnvironment() {
   const { NODE_EXTRA_CA_CERTS: extra, ...env } = process.env;
+  // The programs keep their code cache there.
+  env.XDG_RUNTIME_DIR ??= join(ROOT, 'dist');
   if (!extra || !existsSync(extra)) return env;
   const cafile = join(ROOT, 'dist', 'npm-cas.pem');
   const pem = [...rootCertificates, readFileSync(extra, 'utf8')].join('\n');

@@ -1,4 +1,4 @@
-// Refuses a security setting or a data path that is written where it has no effect: beside a
+// Refuses a security setting, a data path or a source of initial members that is written where it has no effect: beside a
 // configuration file, in the wrong section or document of that file, or under a misspelled or removed name.
 // Go etcd drops these, and starts without the protection. A setting that only repeats what is in effect passes.
 
@@ -27,6 +27,13 @@ type Row = (typeof OPTIONS)[number];
 
 const ROWS = new Map<string, Row>(OPTIONS.map((row) => [row.name, row]));
 const PATHS: readonly string[] = ['data-dir', 'wal-dir'];
+/** Without any of these, a new member bootstraps a cluster of its own. */
+const MEMBER_SOURCES: readonly OptionName[] = [
+  'initial-cluster',
+  'discovery',
+  'discovery-srv',
+  'discovery-endpoints',
+];
 const GUARDED = new Set<string>([
   ...[...SECURITY_OPTIONS, ...AUTH_OPTIONS, ...LOGIN_OPTIONS].map(({ name }) => name),
   ...['discovery-cacert', 'discovery-cert', 'discovery-key', 'discovery-insecure-transport'],
@@ -124,6 +131,11 @@ function optionNamed(name: string): OptionName | undefined {
 
 function matters({ option, value }: DroppedSetting, read: OptionReader, dataDir: string): boolean {
   if (option === undefined) return value !== '' && value !== 'false';
+  if (MEMBER_SOURCES.includes(option)) {
+    const hasOthers = option === 'initial-cluster' ? value.includes(',') : value !== '';
+    const hasSource = [...MEMBER_SOURCES, 'join' as const].some((name) => read.isSet(name));
+    return hasOthers && !hasSource && !isPresent(`${dataDir}/member`);
+  }
   if (!GUARDED.has(option)) return false;
   const meant = read.with(option, value);
   if (!isValid(option, value)) return value !== '';

@@ -246,6 +246,19 @@ test('a data directory that the file does not apply is refused, unless the membe
   await settingsOf('--data-dir=/volume', {}, file);
 });
 
+test('initial members that the file does not apply are refused, unless the member has data', async (t) => {
+  const root = temporaryFolder(t, 'beside');
+  const file = `data-dir: ${root}`;
+  const members = 'default=http://localhost:2380,b=http://b:2380';
+  const flag = `--initial-cluster=${members}`;
+  await assertRefused(/^--initial-cluster .* set initial-cluster in/, flag, {}, file);
+  await assertRefused(/^ETCD_DISCOVERY_SRV /, '', { ETCD_DISCOVERY_SRV: 'example' }, file);
+  await settingsOf(flag, {}, `${file}\ninitial-cluster: ${members}`);
+  await settingsOf('--initial-cluster=a=http://a:2380', {}, file);
+  mkdirSync(join(root, 'member'));
+  await settingsOf(flag, {}, file);
+});
+
 test('a path with stray characters is refused, unless it has data', async (t) => {
   const root = temporaryFolder(t, 'stray');
   for (const [variable, scheme, data] of [

@@ -121,7 +121,7 @@ test('the code cache', async (t) => {
   });
 });
 
-test('by default there is a cache only where systemd says', async (t) => {
+test('by default there is a cache only where systemd or the login session says', async (t) => {
   const [unit, other] = [temporaryFolder(t, 'unit'), temporaryFolder(t, 'other')];
   const probe = join(temporaryFolder(t, 'probe'), 'probe.cjs');
   const reportsCacheAccess = `const fs = require('node:fs');
@@ -151,6 +151,9 @@ test('by default there is a cache only where systemd says', async (t) => {
   assert.match((await start('etcd', '--version', probe, underSystemd)).stdout, HIT);
   const name = `etcd-ts-cache-${process.geteuid()}`;
   assert.deepEqual([fs.readdirSync(unit), fs.readdirSync(other)], [[name], []]);
+  const inSession = { XDG_RUNTIME_DIR: other };
+  assert.match((await start('etcdctl', 'version', probe, inSession)).stdout, WRITTEN);
+  assert.match((await start('etcdctl', 'version', probe, inSession)).stdout, HIT);
 });
 
 test('a put over a plain connection does not load the TLS, crypto or perf_hooks module', async (t) => {
