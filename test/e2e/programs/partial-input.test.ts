@@ -155,3 +155,13 @@ test('a named subscriber refuses a pipe and a socket, and both ways out work', a
   assert.equal(await ok('cat log'), '1 a\n2 b\n');
   assert.equal(await ok('etcdctl topic subscribe t --from 3 --count 1 | cat'), '3 c\n');
 });
+
+test('du fails if it cannot compare all directories, and works at a lower depth', async (t) => {
+  const { client, fails, ok } = await start(t);
+  const success = Array.from({ length: 100 }, (_, i) => ({
+    requestPut: { key: `/app/${i}/`.padEnd(10_000, 'x'), value: '' },
+  }));
+  await client.rpc.kv.txn({ success });
+  await fails('etcdctl du --depth 16', /too many directories to compare; lower --depth/);
+  assert.match(await ok('etcdctl du --depth 1'), /\/app\//);
+});
