@@ -105,12 +105,6 @@ for (const [name, leases, renewal, saved, options] of [
     'none',
     { leasesAtSource: false },
   ],
-  [
-    'keeps the anchor if the revision does not fit an ID',
-    [[5, 10]],
-    () => ({ revision: 2 ** 40 }),
-    'same@10',
-  ],
   ['grants nothing at another source', [[5, 10]], () => sameSource(false, true), 'same@10'],
   [
     'revokes a grant that has reached another source',
@@ -168,4 +162,20 @@ test('the ID of a new series is a positive int64', async () => {
     [...cluster.leases.keys()].map((id) => id > 0n && id < 2n ** 63n),
     [true],
   );
+});
+
+test('an anchor holds a revision that a restore has raised', async () => {
+  for (const revision of [2 ** 40, 44_985_741_080_501, Number.MAX_SAFE_INTEGER]) {
+    const { anchors, renew } = start([[5, 10]]);
+    let stored = '';
+    await renew({
+      revision,
+      save: async (id) => {
+        stored = id;
+      },
+    });
+    assert.equal((await anchors.find(stored)).revision, revision);
+  }
+  const { anchors } = start([[5, 10, TTL, TTL + 2 ** 13]]);
+  assert.equal((await anchors.find(STORED)).kind, 'missing');
 });

@@ -3,7 +3,8 @@
 //
 // Once every replicated key is gone and compacted, reads cannot distinguish ordinary traffic from a
 // re-created cluster. A lease survives compactions and elections, and is missing from every backup
-// taken before its grant. Its ID is a series number, followed by a revision that preceded the grant.
+// taken before its grant. Its ID is a series number, followed by the low 40 bits of a revision that
+// preceded the grant. The higher bits, which a restore sets, are added to its TTL.
 
 import { hex } from '../base/units.js';
 import { hasReason } from '../client/calls/etcd-error.js';
@@ -41,6 +42,8 @@ interface Renewal {
 const TTL_SECONDS = 2_592_127;
 const RENEW_BELOW_SECONDS = TTL_SECONDS - 86_400;
 const REVISIONS = 2n ** 40n;
+/** Revisions are below 2^53. */
+const HIGH_REVISIONS = 2 ** 13;
 const SERIES_COUNT = 2 ** 23;
 
 export class Anchors {
@@ -85,8 +88,8 @@ export class Anchors {
       kept !== undefined && kept.revision < revision
         ? kept.id / REVISIONS
         : BigInt(hashKey(`${writer} ${stored} ${revision}`) % SERIES_COUNT);
-    const wanted = series * REVISIONS + BigInt(revision);
-    const isGranted = leasesAtSource && revision < REVISIONS && (await this.grant(wanted, renewal));
+    const wanted = series * REVISIONS + (BigInt(revision) % REVISIONS);
+    const isGranted = leasesAtSource && (await this.grant(wanted, renewal));
     const id = isGranted ? wanted : kept?.id;
     try {
       await save(id === undefined ? undefined : hex(id));
@@ -98,7 +101,7 @@ export class Anchors {
     if (old.kind === 'found' && old.id !== id) await this.revoke(old.id);
   }
 
-  /** A failed save may have been applied: etcd applies the write that exceeds its quota. */
+  /** A failed save may have been applied: Go etcd applies the write that exceeds its quota. */
   private async revokeUnsaved(granted: bigint, old: Anchor, { readSaved }: Renewal): Promise<void> {
     if ((await readSaved()) !== hex(granted)) await this.revoke(granted);
     else if (old.kind === 'found') await this.revoke(old.id);
@@ -109,18 +112,25 @@ export class Anchors {
     const { ttl, grantedTtl } = await source.retry((limit) =>
       source.client.rpc.lease.leaseTimeToLive({ id }, limit),
     );
-    if (Number(grantedTtl) !== TTL_SECONDS) return { kind: 'missing' };
-    return { kind: 'found', id, revision: Number(id % REVISIONS), ttl };
+    const high = Number(grantedTtl) - TTL_SECONDS;
+    if (high < 0 || high >= HIGH_REVISIONS) return { kind: 'missing' };
+    return {
+      kind: 'found',
+      id,
+      revision: Number(BigInt(high) * REVISIONS + (id % REVISIONS)),
+      ttl,
+    };
   }
 
   /** A grant that has reached a restored source would vouch for it, so it is checked on both sides. */
-  private async grant(id: bigint, { isSameSource }: Renewal): Promise<boolean> {
+  private async grant(id: bigint, { revision, isSameSource }: Renewal): Promise<boolean> {
     const { source } = this.options;
+    const ttl = TTL_SECONDS + Number(BigInt(revision) / REVISIONS);
     let isNew = false;
     try {
       await source.retry(async (limit) => {
         if (!(await isSameSource())) return;
-        await source.client.rpc.lease.leaseGrant({ id, ttl: TTL_SECONDS }, limit);
+        await source.client.rpc.lease.leaseGrant({ id, ttl }, limit);
         isNew = true;
       });
     } catch (error) {

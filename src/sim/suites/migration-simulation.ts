@@ -173,8 +173,6 @@ class MigrationSimulation {
   /** Ordinary traffic that leaves no replicated key, with transactions that span the prefix. */
   private async replaceAllKeys(): Promise<void> {
     const { cluster, prng, source } = this;
-    // An anchor's ID cannot hold a revision from the clock, and migrate then asks for --resync.
-    if ((await this.revisionOf(source)) >= 2 ** 40 - 1000) return;
     this.stop();
     for (let run = 0; run < 2; run++, this.faults++) {
       const value = `v${++this.writes}`;
