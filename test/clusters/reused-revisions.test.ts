@@ -1,6 +1,7 @@
 // Without further flags, no restore and no forced start lets a watcher miss changes silently.
 
 import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startServer } from '../harness/built-server.js';
@@ -108,4 +109,32 @@ test('a stale member is forced, and a member that joins gets its revisions', asy
   assert.doesNotMatch(stdout, /damage: /);
   const salvaged = etcdutl('salvage', `--data-dir=${stale.dataDir}`, `${stale.dataDir}.db`);
   assert.match(salvaged.stdout, new RegExp(`at revision ${raised + 1}: nothing was lost`));
+});
+
+test('the only voter is forced on an earlier copy of its directory', async (t) => {
+  const member = await startServer(t);
+  const copy = join(temporaryFolder(t, 'copy'), 'data');
+  await write(member, 'copied');
+  await member.stop();
+  cpSync(member.dataDir, copy, { recursive: true });
+  await member.start();
+  const seen = await write(member, 'lost');
+  await member.kill9();
+  const forced = await startServer(t, { dataDir: copy, flags: ['--force-new-cluster'] });
+  await assertWatchFails(forced, seen);
+  assert.equal(await read(forced), 'copied');
+});
+
+test('a watcher of a forced cluster fails after three members are restored below it', async (t) => {
+  const cluster = await startCluster(t, { binaries: THREE });
+  const [first] = cluster.members;
+  const path = await save(t, first);
+  await cluster.kill9();
+  await first.start(['--force-new-cluster']);
+  const seen = await write(first, 'lost');
+  await first.kill9();
+  restoreAll(cluster.members, 'snapshot', 'restore', path);
+  await cluster.start();
+  const watch = new EtcdctlProcess(first.clientUrl, `watch k --rev=${seen + 1}`);
+  await watch.fails(/required revision has been compacted/);
 });

@@ -26,6 +26,7 @@ import type { Backend } from '../../storage/backend/backend.js';
 import {
   type DataDirPaths,
   dataDirPaths,
+  entryPath,
   inspectDataDir,
   prepareDataDir,
 } from '../../storage/datadir.js';
@@ -126,6 +127,7 @@ class Boot {
   private readonly options: BootOptions;
   private readonly done: BootDone;
   private readonly paths: DataDirPaths;
+  private hasRaised = false;
   private opening: { cancel(): void } | undefined;
   private cancelled = false;
   private heals: readonly Finding[] = [];
@@ -384,9 +386,14 @@ class Boot {
     };
     this.opening = examineForce(this.options, forced, (result) => {
       if (typeof result === 'string') this.refuse(result, { kind: 'second-cluster' });
-      else
-        this.guarded(() => next(result, mayLackWrites(forced, this.options.member.checksRestore)));
+      else this.guarded(() => next(result, mayLackWrites(forced, this.forceFacts())));
     });
+  }
+
+  private forceFacts(): Parameters<typeof mayLackWrites>[1] {
+    const { host, member } = this.options;
+    const hasMarker = host.disk.stat(entryPath(this.paths, 'forced')) !== undefined;
+    return { checksRestore: member.checksRestore, wasForced: this.hasRaised || hasMarker };
   }
 
   /** The boot then begins again, and finds a single member with a snapshot to install. */
@@ -399,6 +406,7 @@ class Boot {
       this.opening = undefined;
       this.release();
       this.created = undefined;
+      this.hasRaised = error === undefined;
       if (error === undefined) this.start();
       else this.refuse(error);
     });

@@ -112,17 +112,23 @@ test('with at most two voters, --restore-check=false lets the flag act at every 
   world.assertCancels(pending);
 });
 
-test('a member may lack writes beside another voter, unless a cluster manager has two', () => {
+test('a member may lack writes, unless it was forced alone before or a cluster manager has two', () => {
   for (const [members, committed, expected] of [
-    ['1 2l 3l', '1 2l 3l', [false, false]],
-    ['1 2', '1 2l', [true, false]],
-    ['1 2 3', '1 2', [true, true]],
-    ['1 2', '1 2 3', [true, true]],
-    ['1l 2', '1l 2', [true, true]],
+    ['1 2l 3l', '1 2l 3l', [true, false, false]],
+    ['1 2', '1 2l', [true, true, false]],
+    ['1 2 3', '1 2', [true, true, true]],
+    ['1 2', '1 2 3', [true, true, true]],
+    ['1l 2', '1l 2', [true, true, true]],
   ]) {
     const forced = { members: membersOf(members), committedMembers: membersOf(committed) };
-    const lacks = (checks) => mayLackWrites({ ...forced, replay: { nodeId: 1n } }, checks);
-    assert.deepEqual([true, false].map(lacks), expected, members);
+    const lacks = ([checksRestore, wasForced]) =>
+      mayLackWrites({ ...forced, replay: { nodeId: 1n } }, { checksRestore, wasForced });
+    const starts = [
+      [true, false],
+      [true, true],
+      [false, false],
+    ];
+    assert.deepEqual(starts.map(lacks), expected, members);
   }
 });
 

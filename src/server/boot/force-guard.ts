@@ -75,12 +75,16 @@ export function examineForce(
 }
 
 /**
- * Whether others can have acknowledged a write without this member. One of two voters needs a forced
- * start for that, which a cluster manager rules out: it forces the voter with the higher revision.
+ * Whether this data may lack acknowledged writes. That of the only voter may be a copy, unless the
+ * previous start was forced too. A cluster manager forces the one of two voters with the higher revision.
  */
-export function mayLackWrites(forced: ForcedMember, checksRestore: boolean): boolean {
+export function mayLackWrites(
+  forced: ForcedMember,
+  { checksRestore, wasForced }: { readonly checksRestore: boolean; readonly wasForced: boolean },
+): boolean {
   const voters = votersOf(forced);
-  return voters.size > (checksRestore ? 1 : 2) || !voters.has(forced.replay.nodeId);
+  if (!voters.has(forced.replay.nodeId)) return true;
+  return checksRestore ? voters.size > 1 || !wasForced : voters.size > 2;
 }
 
 /** A voter counts until its removal is committed. */
