@@ -21,3 +21,19 @@ export function refuseSurplus(
   const advice = surplus.includes('false') ? 'write a boolean flag as --flag=false, or ' : '';
   throw badArguments(`${name} has ${count} too many; ${advice}${operandLimit.advice}`);
 }
+
+/** In `del KEY --prev-kv true`, the flag's value would become the end of a range. */
+export function refuseFlagValueAsRangeEnd(
+  { operands: usage = '' }: Pick<AnyRow, 'operands'>,
+  operands: readonly string[],
+  args: readonly string[],
+): void {
+  const end = operands.slice(1).find((operand) => operand === 'true' || operand === 'false');
+  if (!usage.includes('range_end') || end === undefined) return;
+  const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
+  const flag = own.find((arg, at) => /^-[^=]+$/.test(arg) && own[at + 1] === end);
+  if (flag === undefined) return;
+  throw badArguments(
+    `${end} after ${flag} would be the end of a range; write ${flag}=${end}, or put the range before the flag`,
+  );
+}

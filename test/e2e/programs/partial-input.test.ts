@@ -165,3 +165,17 @@ test('du fails if it cannot compare all directories, and works at a lower depth'
   await fails('etcdctl du --depth 16', /too many directories to compare; lower --depth/);
   assert.match(await ok('etcdctl du --depth 1'), /\/app\//);
 });
+
+test('the value of a boolean flag is not taken for the end of a range', async (t) => {
+  const { ok, refuses } = await start(t);
+  await ok('etcdctl put a 1 && etcdctl put b 2');
+  for (const line of [
+    'etcdctl del a --prev-kv true',
+    'etcdctl get a --keys-only false',
+    'etcdctl watch a --prev-kv true',
+    `printf '\\ndel a --prev-kv true\\n\\n\\n' | etcdctl txn`,
+  ])
+    await refuses(line, /would be the end of a range; write --[\w-]+=(true|false)/);
+  assert.equal(await ok('etcdctl del a --prev-kv=true'), '1\na\n1\n');
+  assert.equal(await ok('etcdctl get a true --print-value-only'), '2\n');
+});
