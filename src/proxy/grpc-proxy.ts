@@ -30,6 +30,9 @@ import { CallMetrics } from '../rpc/grpc/call-metrics.js';
 import { disconnectLog } from '../rpc/disconnect-log.js';
 import { GrpcServer, type GrpcServerOptions } from '../rpc/grpc/grpc-server.js';
 import { HttpRoutes } from '../rpc/http/http-routes.js';
+import { mayBeRebound } from '../rpc/http/browser-request.js';
+import type { HttpExchange } from '../rpc/http/http-exchange.js';
+import { plainError } from '../rpc/http/plain-error.js';
 import { HttpServer } from '../rpc/http/http-server.js';
 import { listenPort, type Port, type PortTls } from '../rpc/port-sharing.js';
 import { GrpcMethods } from '../rpc/server-call.js';
@@ -66,6 +69,8 @@ export interface GrpcProxyOptions {
   readonly process: ProcessView;
 }
 
+const UNKNOWN_HOST =
+  'without TLS, the proxy serves a browser only as localhost, by an IP address or by the name in --advertise-client-url\n';
 const HEADER_TIMEOUT_MS = 300_000;
 
 export class GrpcProxy {
@@ -124,7 +129,12 @@ export class GrpcProxy {
 
   private createHttp(routes: HttpRoutes): HttpServer {
     const { clock, timers } = this.options.host;
-    const handle = routes.answer.bind(routes);
+    const { own } = this.options;
+    const advertisedHosts = own ? [own.url.replace(/^\w+:\/\/|:\d+$/g, '').toLowerCase()] : [];
+    const handle = (exchange: HttpExchange): void => {
+      if (mayBeRebound(exchange, advertisedHosts)) plainError(exchange, 421, UNKNOWN_HOST);
+      else routes.answer(exchange);
+    };
     return new HttpServer({ clock, timers, handle, headerTimeoutMs: HEADER_TIMEOUT_MS });
   }
 

@@ -54,9 +54,13 @@ export async function mutualTls(t: TestContext, browser: Browser): Promise<void>
   })) {
     assert.match(await post(`${url}/console/v3/${route}`, request), /user name is empty/, route);
   }
-  for (const headers of [{ 'sec-fetch-site': 'same-site' }, { origin: 'null' }]) {
+  for (const [headers, refusal] of [
+    [{ 'sec-fetch-site': 'same-site' }, /^403.*cross-site/],
+    [{ origin: 'http://localhost:1' }, /^403.*cross-site/],
+    [{ origin: 'null' }, /^403.*not in --cors/],
+  ]) {
     const response = await post(`${url}/console/v3/auth/authenticate`, login, headers);
-    assert.match(response, /^403.*cross-site/);
+    assert.match(response, refusal);
   }
   // The member under another name is another origin, and the browser sends the certificate.
   const openSocket = `new Promise((resolve) => Object.assign(

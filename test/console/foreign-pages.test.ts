@@ -6,9 +6,10 @@ import http from 'node:http';
 import { test } from 'node:test';
 import { startEtcd } from '../../src/embed/etcd.js';
 import { openBrowser, skip, withTimeout } from '../harness/browser/browser.js';
-import { startServer } from '../harness/built-server.js';
+import { OUR_ETCD, startServer } from '../harness/built-server.js';
 import { freePort } from '../harness/member-process.js';
 import { openClient } from '../harness/open-client.js';
+import { startProxy } from '../harness/proxy-process.js';
 
 async function servePage(t) {
   const server = http.createServer((_request, response) => response.end('a page'));
@@ -115,4 +116,18 @@ test('the console works under another name in each way that the member offers', 
   await auth.userGrantRole({ user: 'root', role: 'root' });
   await auth.authEnable();
   assert.match(await consoleOf(plain), /^200 /);
+});
+
+test("the gRPC proxy does not show a member's metrics under another name", { skip }, async (t) => {
+  const [browser, { clientUrl }] = await Promise.all([openBrowser(t), startServer(t)]);
+  const flags = ['--advertise-client-url=proxy.test:23790'];
+  const proxy = await startProxy(t, OUR_ETCD, {
+    kind: 'grpc-proxy',
+    endpoints: [clientUrl],
+    flags,
+  });
+  const url = `http://${proxy.address}/metrics`;
+  assert.match(await load(browser, named(url, 'other.test')), /^421 /);
+  for (const name of ['proxy.test', 'localhost'])
+    assert.match(await load(browser, named(url, name)), /^200 /);
 });

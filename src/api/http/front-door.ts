@@ -11,7 +11,7 @@ import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code } from '../../base/errors.js';
 import type { Logger } from '../../base/log.js';
 import type { ProcessView } from './debug-pages.js';
-import { isBrowser, isFromSecureContext } from '../../rpc/http/browser-request.js';
+import { mayBeRebound, withoutPort } from '../../rpc/http/browser-request.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { isSameOrigin } from '../../rpc/http/same-origin.js';
@@ -25,8 +25,6 @@ export interface HttpOptions extends HttpSettings {
 
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { http: '80', https: '443' };
 const LOOPBACK_ORIGIN = /^https?:\/\/(([\w-]+\.)*localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/;
-/** No DNS server decides where these lead: localhost, and IPv4 and IPv6 addresses. */
-const FIXED_HOST = /(^|\.)localhost$|^[\d.]+$|:/;
 const UNLISTED_HOST = {
   code: Code.permissionDenied,
   message: 'the Host header is not in --host-whitelist',
@@ -87,11 +85,10 @@ export class FrontDoor {
 
   /** Responds to a browser that uses a name which anyone could have pointed at this member. */
   rejectsRebinding(exchange: HttpExchange): boolean {
-    if (exchange.peer.secure || !isBrowser(exchange) || isFromSecureContext(exchange)) return false;
+    if (!mayBeRebound(exchange, this.advertisedHosts)) return false;
     const host = withoutPort(exchange.host).toLowerCase();
-    const isKnown =
-      FIXED_HOST.test(host) || this.advertisedHosts.includes(host) || this.isListedHost(host);
-    if (isKnown || this.isTrustedOrigin(exchange.header('origin') ?? '')) return false;
+    if (this.isListedHost(host) || this.isTrustedOrigin(exchange.header('origin') ?? ''))
+      return false;
     const names = [host, ...this.hosts, ...this.advertisedHosts, 'localhost', '127.0.0.1'];
     this.rejectHost(exchange, host, unknownBrowserHost(host, new Set(names)));
     return true;
@@ -140,12 +137,6 @@ function callsApi(exchange: HttpExchange): boolean {
 function withPort(origin: string): string {
   const port = DEFAULT_PORTS[/^(https?):\/\/(\[[^\]]*\]|[^:/]+)$/.exec(origin)?.[1] ?? ''];
   return port === undefined ? origin : `${origin}:${port}`;
-}
-
-/** Brackets of an IPv6 address only go with the port, as in Go's SplitHostPort. */
-function withoutPort(host: string): string {
-  const match = /^(?:\[([^\]]*)\]|([^:]*)):[^:]*$/.exec(host);
-  return match === null ? host : (match[1] ?? match[2] ?? '');
 }
 
 function unknownHost(host: string): string {

@@ -9,6 +9,15 @@ import { wantsWebSocket } from './websocket-connection.js';
 
 /** PowerShell, WinHTTP and monitoring services also begin with `Mozilla/`. */
 const BROWSER_AGENT = /^Mozilla\/(?!.*(PowerShell|compatible;))/;
+/** No DNS server decides where these lead: localhost, and IPv4 and IPv6 addresses. */
+const FIXED_HOST = /(^|\.)localhost$|^[\d.]+$|:/;
+
+/** Whether a browser uses a name that any web site could have pointed at this server (DNS rebinding). */
+export function mayBeRebound(exchange: HttpExchange, ownHosts: readonly string[]): boolean {
+  if (exchange.peer.secure || !isBrowser(exchange) || isFromSecureContext(exchange)) return false;
+  const host = withoutPort(exchange.host).toLowerCase();
+  return !FIXED_HOST.test(host) && !ownHosts.includes(host);
+}
 
 export function isBrowser(exchange: HttpExchange): boolean {
   const has = (name: string): boolean => exchange.header(name) !== undefined;
@@ -21,8 +30,14 @@ export function isBrowser(exchange: HttpExchange): boolean {
 }
 
 /** Whether a browser has used HTTPS or localhost, possibly to a proxy that ends TLS. */
-export function isFromSecureContext(exchange: HttpExchange): boolean {
+function isFromSecureContext(exchange: HttpExchange): boolean {
   const origin = exchange.header('origin');
   if (origin !== undefined) return origin.startsWith('https:');
   return exchange.header('sec-fetch-site') !== undefined;
+}
+
+/** Brackets of an IPv6 address only go with the port, as in Go's SplitHostPort. */
+export function withoutPort(host: string): string {
+  const match = /^(?:\[([^\]]*)\]|([^:]*)):[^:]*$/.exec(host);
+  return match === null ? host : (match[1] ?? match[2] ?? '');
 }
