@@ -10,6 +10,12 @@ is_reachable() {
     grep -Eiqv '^ *(unixs?:.*|https?://(([^:]*\.)?localhost|127\.[0-9.]+|\[::1\]):[0-9]+)? *$'
 }
 
+# Bitnami's image enables authentication with it.
+if [ -n "$ETCD_ROOT_PASSWORD" ]; then
+  echo 'ETCD_ROOT_PASSWORD cannot apply, because this image does not enable authentication; unset it, and run "etcdctl auth setup" before clients can reach the member' >&2
+  exit 1
+fi
+
 # etcd ignores these variables beside a configuration file.
 [ -z "$ETCD_CONFIG_FILE" ] || exec /usr/local/bin/etcd
 

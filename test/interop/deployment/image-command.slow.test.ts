@@ -41,6 +41,9 @@ test('the default command opens the client port only for a variable that it name
   }
   const secure = start({ ETCD_CERT_FILE: 'a', ETCD_LISTEN_CLIENT_URLS: 'https://0.0.0.0:1' });
   assert.equal(secure.stdout, 'https://0.0.0.0:1 https://localhost:2379\n');
+  const bitnami = start({ ETCD_ROOT_PASSWORD: 'p', ETCD_ADVERTISE_CLIENT_URLS: 'http://db:2379' });
+  assert.deepEqual([bitnami.status, bitnami.stdout], [1, '']);
+  assert.match(bitnami.stderr, /^ETCD_ROOT_PASSWORD cannot apply.*auth setup/);
   const withFile = start({ ETCD_CONFIG_FILE: 'a', ETCD_AUTO_TLS: '1' });
   assert.deepEqual([withFile.stdout, withFile.stderr], [' \n', '']);
 });
