@@ -74,7 +74,7 @@ for (const release of readdirSync(RELEASES)) {
 
   test(`a snapshot saved by ${release} restores whole`, async (t) => {
     const cwd = unpacked(t);
-    const args = ['snapshot', 'restore', 'snapshot.db', '--data-dir=restored'];
+    const args = ['snapshot', 'restore', 'snapshot.db', '--data-dir=restored', '--bump-revision=0'];
     execFileSync(join(ROOT, 'bin', 'etcdutl'), args, { cwd, stdio: 'pipe' });
     await assertWhole(t, join(cwd, 'restored'));
   });
