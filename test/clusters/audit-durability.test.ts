@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { put } from '../../src/client/client.js';
 import { startServer } from '../harness/built-server.js';
 import { SmallDisk } from '../harness/disks/small-disk.js';
+import { EtcdctlProcess } from '../harness/etcdctl-process.js';
 import { until } from '../harness/eventually.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { openClient } from '../harness/open-client.js';
@@ -79,6 +80,9 @@ test('on a full disk the lines wait, and then only changes are refused', async (
   assert.equal((await renewal.json()).result.TTL, '600');
   const metrics = await (await fetch(`${member.clientUrl}/metrics`)).text();
   assert.match(metrics, /^etcd_server_audit_log_waiting_bytes 2\.5\d*e\+07$/m);
+  const doctor = new EtcdctlProcess(member.clientUrl, 'doctor');
+  await doctor.fails(/^/);
+  assert.match(doctor.stdout.replace(/\s+/g, ' '), /audit log: 24.* it refuses changes/);
   assert.equal(member.logText.match(/ENOSPC/g).length, 1);
 
   rmSync(join(disk.path, 'ballast'));

@@ -6,6 +6,7 @@
 import { closeSync, lstatSync, openSync, readSync, statSync } from 'node:fs';
 import { AuditBuffer, type AuditSink } from '../../api/grpc/audit/audit-buffer.js';
 import { utf8 } from '../../base/bytes.js';
+import { AUDIT_WAITING_BYTES_MAX } from '../../base/limits.js';
 import type { OptionReader } from '../../config/option-reader.js';
 import { LogFile } from './log-file.js';
 import { LogRotation } from './log-rotation.js';
@@ -20,7 +21,7 @@ export interface AuditSettings {
 const BATCH_BYTES = 60_000;
 const BATCH_MS = 20;
 /** Changes in flight keep their lines beyond this. Reads alone never stop the changes. */
-const WAITING_BYTES_MAX = { other: 16 * 1_048_576, change: 24 * 1_048_576 };
+const WAITING_BYTES_MAX = { other: 16 * 1_048_576, change: AUDIT_WAITING_BYTES_MAX };
 const NEWLINE = utf8('\n');
 
 export function auditSettings(read: OptionReader): AuditSettings | undefined {

@@ -64,7 +64,7 @@ export function isRejection({ code, rejectedFor }: GrpcStatus): boolean {
 }
 
 export function sampleAuditLog(registry: Registry, sink: Pick<AuditSink, 'waitingBytes'>): void {
-  registry.sampled(
+  registry.diagnostic.sampled(
     'gauge',
     'etcd_server_audit_log_waiting_bytes',
     'The size of the audit lines that the member could not write yet. At 24 MiB, it refuses changes.',

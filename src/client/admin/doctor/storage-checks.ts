@@ -1,5 +1,6 @@
 // The checks of `diagnose` that concern the data: alarms, compaction and disks.
 
+import { AUDIT_WAITING_BYTES_MAX } from '../../../base/limits.js';
 import { corruptAlarm } from './consistency-checks.js';
 import { consistencyOf } from './consistency.js';
 import { onHostOf } from './commands.js';
@@ -30,6 +31,7 @@ const DISK_TIMES = [
 ];
 /** Fewer have no meaningful p99. */
 const DISK_SAMPLES = 100;
+const AUDIT_BACKLOG_BYTES = 1_048_576;
 
 export function alarms(facts: ClusterFacts): Observation[] {
   return orPassed([...corruptAlarm(facts), ...noSpaceAlarm(facts)], 'No alarm is active.');
@@ -126,5 +128,30 @@ export function disk({ members }: ClusterFacts): Observation[] {
       },
     ];
   });
-  return orPassed(problems, 'No slow fsync or commit times.');
+  return orPassed(
+    [...problems, ...members.flatMap(auditBacklog)],
+    'No slow fsync or commit times.',
+  );
+}
+
+/** A pipe's reader is often a little behind. */
+function auditBacklog(one: MemberFacts): Observation[] {
+  const waitingBytes = one.metrics?.value('etcd_server_audit_log_waiting_bytes') ?? 0;
+  if (waitingBytes < AUDIT_BACKLOG_BYTES) return [];
+  const isFull = waitingBytes >= AUDIT_WAITING_BYTES_MAX;
+  const effect = isFull
+    ? 'it refuses changes'
+    : `at ${mebibytes(AUDIT_WAITING_BYTES_MAX)} it will refuse changes`;
+  return [
+    {
+      severity: isFull ? 'critical' : 'warning',
+      member: one.id,
+      message: `${labelOf(one)} cannot write its audit log: ${mebibytes(waitingBytes)} of lines wait, and ${effect}.`,
+      fix: 'Free disk space for --audit-log, or restart the reader of its pipe. A restart of the member loses the waiting lines.',
+    },
+  ];
+}
+
+function mebibytes(bytes: number): string {
+  return `${Math.floor(bytes / 1_048_576)} MiB`;
 }
