@@ -112,6 +112,7 @@ scenario(
 
 test('the cluster version is decided soon after a member has missed the first probe', () => {
   const cluster = new ClientCluster(1);
+  cluster.memberOptions = { waitsForInitialMembers: false };
   const versions: string[] = [];
   cluster.onLog = (message, fields) => {
     if (message === 'cluster version is updated') versions.push(fields['cluster-version']);

@@ -134,13 +134,16 @@ for (const [i, fault] of FAULTS.entries()) {
   simulate(`swaps, queues, watches and a leader key: leader ${fault}`, 3, script, SEED + i);
 }
 
+/** For a bootstrap with a member missing. */
+const NO_WAIT = { waitsForInitialMembers: false };
+
 /** Starts a member with a discovery URL on m1. */
-function discover(cluster: ClientCluster, name: string) {
+function discover(cluster: ClientCluster, name: string, options = {}) {
   const discovery = {
     ...{ kind: 'registry', isUrl: true, token: 'http://m1:2379/v2/keys/token', endpoints: [] },
     ...{ dialTimeoutMs: 2000, requestTimeoutMs: 5000 },
   };
-  return cluster.bootWith(name, { discovery });
+  return cluster.bootWith(name, { discovery, ...options });
 }
 
 async function refusalOf(cluster: ClientCluster, name: string): Promise<string> {
@@ -160,10 +163,10 @@ simulate('discovery outlasts restarts of the service and of a member', 1, async 
   const { cluster, ask, request } = world;
   const [service] = cluster.members;
   await ask('m1', 'PUT', '/token/_config/size?value=3');
-  const members = [discover(cluster, 'a'), discover(cluster, 'b')];
+  const members = [discover(cluster, 'a', NO_WAIT), discover(cluster, 'b', NO_WAIT)];
   await cluster.sleep(1000);
   await cutPower(cluster, members[0], service);
-  members.push(discover(cluster, 'c'));
+  members.push(discover(cluster, 'c', NO_WAIT));
   await cluster.sleep(3000);
   service.running.start();
   await serving(cluster, members.slice(1));
@@ -175,6 +178,23 @@ simulate('discovery outlasts restarts of the service and of a member', 1, async 
   await cluster.destroy(members[0]);
   assert.match(await refusalOf(cluster, 'a'), /has already been bootstrapped/);
 });
+
+simulate(
+  'by default, the others wait for a member that restarts during discovery',
+  1,
+  async (world) => {
+    const { cluster, ask } = world;
+    await ask('m1', 'PUT', '/token/_config/size?value=3');
+    const members = [discover(cluster, 'a'), discover(cluster, 'b')];
+    await cluster.sleep(1000);
+    await cutPower(cluster, members[0]);
+    members.push(discover(cluster, 'c'));
+    await cluster.sleep(10_000);
+    assert.ok(members.every(({ running }) => !running.isServing));
+    members[0].running.start();
+    await serving(cluster, members);
+  },
+);
 
 simulate('a single member that lost its disk does not bootstrap again', 1, async (world) => {
   const { cluster, ask } = world;
@@ -205,13 +225,13 @@ simulate('members that all lost their disks do not bootstrap again', 1, async (w
 simulate('a peer that never got the log does not vouch for a lost disk', 1, async (world) => {
   const { cluster, ask } = world;
   await ask('m1', 'PUT', '/token/_config/size?value=3');
-  const [a, b] = [discover(cluster, 'a'), discover(cluster, 'b')];
+  const [a, b] = [discover(cluster, 'a', NO_WAIT), discover(cluster, 'b', NO_WAIT)];
   await cluster.sleep(1000);
   for (const name of ['a', 'b']) {
     cluster.network.cut(name, 'c');
     cluster.network.cut('c', name);
   }
-  discover(cluster, 'c');
+  discover(cluster, 'c', NO_WAIT);
   await serving(cluster, [a, b]);
   await ask('a', 'PUT', '/k?value=acknowledged');
   await cluster.destroy(a);
@@ -233,10 +253,10 @@ simulate('a peer that never got the log does not vouch for a lost disk', 1, asyn
 simulate('members that were killed while they waited can start together', 1, async (world) => {
   const { cluster, ask } = world;
   await ask('m1', 'PUT', '/token/_config/size?value=3');
-  const members = [discover(cluster, 'a'), discover(cluster, 'b')];
+  const members = [discover(cluster, 'a', NO_WAIT), discover(cluster, 'b', NO_WAIT)];
   await cluster.sleep(1000);
   await cutPower(cluster, ...members);
-  members.push(discover(cluster, 'c'));
+  members.push(discover(cluster, 'c', NO_WAIT));
   await cluster.sleep(3000);
   await cutPower(cluster, members[2]);
   for (const { running } of members.slice(0, 2)) running.start();
