@@ -167,3 +167,32 @@ test('a request of an unlisted origin is refused before it runs', () => {
     }
   }
 });
+
+test('a request that the member has responded to does not run, and a refusal is audited', () => {
+  const outcome = (options, fields, headers) => {
+    const refusals = [];
+    const door = new FrontDoor(options, silentLogger, (_, { message }) => refusals.push(message));
+    const exchange = {
+      method: 'POST',
+      path: '/v2/keys',
+      host: 'other.example',
+      peer: { secure: false },
+      ...fields,
+      header: (name) => headers[name],
+      headerAll: () => [],
+      addHeaders: () => undefined,
+      respond: () => undefined,
+    };
+    return door.letsIn(exchange, false) ? 'runs' : (/--[\w-]+/.exec(refusals[0])?.[0] ?? 'ends');
+  };
+  const listed = { hostWhitelist: ['known.example'] };
+  const secure = { peer: { secure: true } };
+  const own = { origin: 'http://other.example' };
+  assert.equal(outcome(listed, {}, {}), '--host-whitelist');
+  assert.equal(outcome(listed, secure, {}), 'runs');
+  assert.equal(outcome({}, {}, own), '--host-whitelist');
+  assert.equal(outcome({}, secure, own), 'runs');
+  for (const method of ['POST', 'HEAD'])
+    assert.equal(outcome({}, { method, host: '10.0.0.1' }, own), '--cors');
+  assert.equal(outcome({}, { method: 'OPTIONS', host: '10.0.0.1' }, own), 'ends');
+});
