@@ -1,5 +1,5 @@
-// Rejects operands that a command would not use. Go's etcdctl ignores them, so `put motd back at noon`
-// stores `back`, and `defrag HOST` defragments the default endpoint.
+// Rejects operands that a command would not use, or would misread. With Go's etcdctl,
+// `put motd back at noon` stores `back`, and `defrag HOST` defragments the default endpoint.
 
 import type { AnyRow } from './command-row.js';
 import { badArguments } from './failure.js';

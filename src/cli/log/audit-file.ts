@@ -76,7 +76,9 @@ export class AuditFile implements AuditSink {
 
   dropLine(): void {
     if (this.lostLines++ > 0) return;
-    this.warn('16 MiB of lines wait; dropping those of reads, and refusing changes at 24 MiB');
+    this.warn(
+      '16 MiB of audit lines are unwritten; the member drops the lines of reads now, and refuses changes at 24 MiB',
+    );
   }
 
   beforeResponse(): void {

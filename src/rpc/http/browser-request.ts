@@ -1,4 +1,5 @@
-// Tells the requests of browsers from those of other HTTP clients, by what a page cannot hide.
+// Recognizes the requests of browsers by what a page cannot hide, and the host names under which
+// they may come from another web site.
 //
 // A browser sends Origin with every request except a same-origin GET or HEAD. With those, a page can
 // replace User-Agent in Firefox and Safari, but it cannot remove Accept-Language or Connection, nor
