@@ -169,7 +169,7 @@ export class Listener {
       onDisconnect: disconnectLog(options.log, clock),
       ...options.budgets,
       onOverBudget: (source, deadlineUs) =>
-        this.server?.requests.proposals.onOverBudget(source, deadlineUs),
+        this.server?.requests.proposals.admission.onOverBudget(source, deadlineUs),
       receiveBytesMax: options.requestBytesMax + GRPC_OVERHEAD_BYTES,
       concurrentStreamsMax: options.concurrentStreamsMax,
       keepalive: options.keepalive,

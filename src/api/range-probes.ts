@@ -33,8 +33,9 @@ export function addProbes(
   return { ...request, success, failure };
 }
 
-/** Turns the result of `addProbes(request)` into the result of `request`. */
-export function removeProbes(result: TxnResult, request: TxnRequest): TxnResult {
+/** Turns the result of `addProbes(request)` into the result of `request`, if there were probes. */
+export function removeProbes(result: TxnResult, request: TxnRequest | undefined): TxnResult {
+  if (request === undefined) return result;
   const { length } = result.succeeded ? request.success : request.failure;
   return { ...result, responses: result.responses.slice(0, length) };
 }

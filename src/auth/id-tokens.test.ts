@@ -16,9 +16,9 @@ function newWorld(heldRequestsBytes) {
   const verifyOnHost = (token, done) =>
     time.after(1000, () => done({ kind: 'valid', claims: { sub: token, exp } }));
   const tokens = new IdTokens(OIDC, time, silentLogger, verifyOnHost, heldRequestsBytes);
-  const verify = (list) => {
+  const verify = (list, host = 'a') => {
     const results = [];
-    for (const token of list) tokens.verify(token, (error) => results.push(error));
+    for (const token of list) tokens.verify(token, host, (error) => results.push(error));
     return results;
   };
   return { time, tokens, verify };
@@ -42,18 +42,27 @@ test('12,000 tokens at once are verified in batches, and all stay cached', () =>
   assert.deepEqual(verify(['known']), [], 'without a burst, it is verified again');
 });
 
+test("a host's token does not wait for the burst of another", () => {
+  const { time, verify } = newWorld(64 * MIB);
+  verify(distinct(12_000));
+  const results = verify(['single'], 'b');
+  time.advance(2000);
+  assert.deepEqual(results, [undefined]);
+});
+
 test('the waiting calls and the cache stay within their parts of the budget', () => {
   const { time, tokens, verify } = newWorld(MIB);
-  verify(['known']);
+  const known = 'known'.padEnd(14_336, '.');
+  verify([known]);
   time.advance(1000);
   const large = distinct(100, 14_336);
   const results = verify(large);
-  assert.deepEqual(results, new Array(100 - 32).fill(Errors.tooManyRequests));
-  assert.deepEqual(verify(['known']), [undefined]);
+  assert.deepEqual(results, new Array(100 - 38).fill(Errors.tooManyRequests));
+  assert.deepEqual(verify([known]), [undefined]);
   time.advance(1000);
-  assert.equal(verify(large.slice(32, 65)).length, 1, 'the calls have returned their memory');
+  assert.equal(verify(large.slice(38, 77)).length, 1, 'the calls have returned their memory');
   time.advance(1000);
-  assert.equal(large.filter((token) => tokens.isCached(token)).length, 28);
+  assert.equal(large.filter((token) => tokens.isCached(token)).length, 23);
 });
 
 test('a token leaves the cache a minute or two after it has expired', () => {

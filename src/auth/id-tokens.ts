@@ -4,12 +4,13 @@
 import { decodeBase64 } from '../base/base64.js';
 import { fromUtf8 } from '../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError } from '../base/errors.js';
-import { CALL_OVERHEAD_BYTES, REQUESTS_HELD_BYTES_MAX } from '../base/limits.js';
-import { LinkedQueue } from '../base/linked-queue.js';
+import { FairQueue } from '../base/fair-queue.js';
+import { REQUESTS_HELD_BYTES_MAX } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import { RecentMap } from '../base/recent-map.js';
 import type { Clock, IdTokenResult, IdTokenRules, VerifyIdToken } from '../host/host.js';
 import { jsonTime } from '../wire/http-text.js';
+import { CredentialBudget } from './credential-budget.js';
 import { RejectionLog } from './rejection-log.js';
 
 export interface OidcOptions extends IdTokenRules {
@@ -31,8 +32,7 @@ type Done = (error: EtcdError | undefined) => void;
 
 /** Further tokens wait for the host. A token of an unknown key can take it a second or more. */
 const VERIFICATIONS_MAX = 4096;
-/** The parts of the budget for requests that waiting calls may take, and one generation of the cache. */
-const WAITING_PART = 1 / 2;
+/** The part of the budget for requests that one generation of the cache may take. */
 const CACHE_PART = 1 / 4;
 /** Without the token. */
 const CACHE_ENTRY_BYTES = 400;
@@ -47,14 +47,14 @@ const PROVIDER_DOWN = etcdError(
 export class IdTokens {
   readonly options: OidcOptions;
   readonly rejections: RejectionLog;
+  /** Logins share it. */
+  readonly budget: CredentialBudget;
   private readonly clock: Clock;
   private readonly verifyOnHost: VerifyIdToken;
   private readonly cache: RecentMap<Verified>;
   private readonly waiting = new Map<string, Done[]>();
-  private readonly waitingBytesMax: number;
-  private waitingBytes = 0;
-  /** The waiting tokens that the host does not have yet. */
-  private readonly queued = new LinkedQueue<string>();
+  /** The waiting tokens that the host does not have yet, by client host. */
+  private readonly queued = new FairQueue<string>();
   private verifications = 0;
   private sweepUs = 0;
 
@@ -67,7 +67,7 @@ export class IdTokens {
   ) {
     const cacheBytes = heldRequestsBytes * CACHE_PART;
     this.cache = new RecentMap(cacheBytes, (token) => token.length + CACHE_ENTRY_BYTES);
-    this.waitingBytesMax = heldRequestsBytes * WAITING_PART;
+    this.budget = new CredentialBudget(heldRequestsBytes);
     this.options = options;
     this.clock = clock;
     this.rejections = new RejectionLog(clock, log);
@@ -130,24 +130,24 @@ export class IdTokens {
   }
 
   /** Passes an error only if it could not be decided whether the token is valid. */
-  verify(token: string, done: Done): void {
+  verify(token: string, host: string, done: Done): void {
     const isKnown = this.isCached(token);
-    const isFull = this.waitingBytes >= this.waitingBytesMax;
     // A flood of unknown tokens must neither lock out the verified ones, nor delay them.
-    if (isKnown && (isFull || this.verifications === VERIFICATIONS_MAX)) {
-      done(undefined);
+    const passes = isKnown && this.verifications === VERIFICATIONS_MAX;
+    const release = passes ? undefined : this.budget.charge({ host, user: '' }, token.length);
+    if (release === undefined) {
+      if (!isKnown) this.rejections.add('too many tokens are waiting for verification');
+      done(isKnown ? undefined : Errors.tooManyRequests);
       return;
     }
-    if (isFull) {
-      this.rejections.add('too many tokens are waiting for verification');
-      done(Errors.tooManyRequests);
-      return;
-    }
-    this.waitingBytes += token.length + CALL_OVERHEAD_BYTES;
     const waiting = this.waiting.get(token) ?? [];
-    if (waiting.push(done) > 1) return;
+    waiting.push((error) => {
+      release();
+      done(error);
+    });
+    if (waiting.length > 1) return;
     this.waiting.set(token, waiting);
-    if (this.verifications === VERIFICATIONS_MAX) this.queued.push(token);
+    if (this.verifications === VERIFICATIONS_MAX) this.queued.group(host).push(token);
     else this.startVerification(token);
   }
 
@@ -156,9 +156,8 @@ export class IdTokens {
     this.verifyOnHost(token, (result) => {
       const waiting = this.waiting.get(token) ?? [];
       this.waiting.delete(token);
-      this.waitingBytes -= waiting.length * (token.length + CALL_OVERHEAD_BYTES);
       this.verifications--;
-      const nextToken = this.queued.shift();
+      const nextToken = this.queued.take();
       if (nextToken !== undefined) this.startVerification(nextToken);
       const error = this.store(token, result);
       const isAboutTime = result.kind === 'invalid' && result.isAboutTime;

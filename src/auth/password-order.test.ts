@@ -8,18 +8,21 @@ import { PasswordOrder } from './password-order.js';
 function newOrder() {
   const time = new VirtualTime();
   const order = new PasswordOrder({ clock: time, timers: time }, () => undefined);
-  const add = (name) => order.add(name, { from: 'host', key: name[0], sizeBytes: 10 });
-  return { time, order, add };
+  const removed = [];
+  const add = (name) => order.add(name, { from: 'host', key: name[0] }, () => removed.push(name));
+  return { time, order, add, removed };
 }
 
-test('a removed request leaves no bytes, source, candidate or timer', () => {
-  const { time, order, add } = newOrder();
+test('a removed request is reported once, and leaves no source, candidate or timer', () => {
+  const { time, order, add, removed } = newOrder();
   const guess = add('a0');
   for (let i = 0; i < 5; i++) order.countGuess(guess);
   const requests = [guess, add('a1'), add('b0')];
-  assert.equal(order.sizeBytes, 30);
   for (const request of [...requests, ...requests]) order.remove(request);
-  assert.deepEqual([order.sizeBytes, order.next, order.takeCandidate()], [0, undefined, undefined]);
+  assert.deepEqual(
+    [removed.join(), order.next, order.takeCandidate()],
+    ['a0,a1,b0', undefined, undefined],
+  );
   time.runUntil(() => false);
   assert.equal(time.monotonicUs(), 0);
   assert.notEqual(add('a2').source, guess.source);

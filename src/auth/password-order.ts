@@ -8,6 +8,7 @@
 // early after `GUESSES_PER_ROUND` wrong guesses. A right password from the same host waits behind
 // the guesses. Other hosts are not affected.
 
+import { FairQueue, type Place } from '../base/fair-queue.js';
 import { type Link, LinkedQueue } from '../base/linked-queue.js';
 import { RecentMap } from '../base/recent-map.js';
 import type { Host, TimerHandle } from '../host/host.js';
@@ -22,7 +23,7 @@ export interface Waiting<Work> {
   readonly work: Work;
   readonly source: Source<Work>;
   readonly ordinal: number;
-  readonly sizeBytes: number;
+  readonly onRemoved: (() => void) | undefined;
   link: Link<Waiting<Work>> | undefined;
 }
 
@@ -36,13 +37,8 @@ export interface Source<Work> {
   isInFlight: boolean;
   pause: TimerHandle | undefined;
   /** Its places among the ready sources of its host, and among the candidates. */
-  readyLink: Link<Source<Work>> | undefined;
+  readyPlace: Place | undefined;
   candidateLink: Link<Source<Work>> | undefined;
-}
-
-interface ReadyHost<Work> {
-  readonly sources: LinkedQueue<Source<Work>>;
-  link: Link<ReadyHost<Work>> | undefined;
 }
 
 interface Guesses {
@@ -51,13 +47,11 @@ interface Guesses {
 }
 
 export class PasswordOrder<Work> {
-  /** Of all requests that wait. */
-  sizeBytes = 0;
   private readonly host: Pick<Host, 'clock' | 'timers'>;
   private readonly onReady: () => void;
   private readonly sources = new Map<string, Source<Work>>();
-  private readonly hostsByName = new Map<string, ReadyHost<Work>>();
-  private readonly hosts = new LinkedQueue<ReadyHost<Work>>();
+  /** By host. */
+  private readonly ready = new FairQueue<Source<Work>>();
   /** The ready sources whose first request `takeCandidate` has not returned yet. */
   private readonly candidates = new LinkedQueue<Source<Work>>();
   private readonly guesses = new RecentMap<Guesses>(GUESSERS_KEPT);
@@ -70,17 +64,19 @@ export class PasswordOrder<Work> {
 
   /** The request whose turn it is. The turn lasts until `rotate`. */
   get next(): Waiting<Work> | undefined {
-    return this.hosts.first?.sources.first?.requests.first;
+    return this.ready.first?.requests.first;
   }
 
-  add(work: Work, place: { from: string; key: string; sizeBytes: number }): Waiting<Work> {
-    const { from, key, sizeBytes } = place;
+  add(
+    work: Work,
+    { from, key }: Record<'from' | 'key', string>,
+    onRemoved?: () => void,
+  ): Waiting<Work> {
     const source = this.sources.get(key) ?? newSource<Work>(key, from);
     this.sources.set(key, source);
     const ordinal = ++this.lastOrdinal;
-    const request: Waiting<Work> = { work, source, ordinal, sizeBytes, link: undefined };
+    const request: Waiting<Work> = { work, source, ordinal, onRemoved, link: undefined };
     request.link = source.requests.push(request);
-    this.sizeBytes += sizeBytes;
     if (source.requests.first === request) this.update(source);
     return request;
   }
@@ -91,7 +87,7 @@ export class PasswordOrder<Work> {
     if (!source.requests.has(request.link)) return;
     const wasFirst = source.requests.first === request;
     source.requests.remove(request.link);
-    this.sizeBytes -= request.sizeBytes;
+    request.onRemoved?.();
     if (wasFirst) this.update(source);
   }
 
@@ -101,8 +97,7 @@ export class PasswordOrder<Work> {
   }
 
   rotate(): void {
-    this.hosts.first?.sources.rotate();
-    this.hosts.rotate();
+    this.ready.rotate();
   }
 
   /** Ends the turn of `next`. Its source waits until `finish`. */
@@ -128,20 +123,6 @@ export class PasswordOrder<Work> {
 
   forgetGuesses({ source }: Waiting<Work>): void {
     this.guesses.delete(source.key);
-  }
-
-  /** The requests beyond an equal share of `keptBytes` for each host, and for each source of a host. */
-  excessOver(keptBytes: number): Waiting<Work>[] {
-    const byHost = new Map<string, Ranked<Work>[]>();
-    for (const { from, requests } of this.sources.values()) {
-      const own = byHost.get(from) ?? [];
-      byHost.set(from, own);
-      for (const [rank, request] of requests.toArray().entries()) own.push({ request, rank });
-    }
-    for (const own of byHost.values()) rankByBytes(own);
-    const all = [...byHost.values()].flat();
-    rankByBytes(all);
-    return all.filter(({ rank }) => rank > keptBytes).map(({ request }) => request);
   }
 
   /** Runs when the first request of a source changes, or may have become ready. */
@@ -170,13 +151,7 @@ export class PasswordOrder<Work> {
   }
 
   private list(source: Source<Work>): void {
-    const host = this.hostsByName.get(source.from) ?? {
-      sources: new LinkedQueue(),
-      link: undefined,
-    };
-    this.hostsByName.set(source.from, host);
-    host.link ??= this.hosts.push(host);
-    source.readyLink ??= host.sources.push(source);
+    source.readyPlace ??= this.ready.group(source.from).enter(source);
     this.candidates.remove(source.candidateLink);
     source.candidateLink = this.candidates.push(source);
     this.onReady();
@@ -184,27 +159,8 @@ export class PasswordOrder<Work> {
 
   private unlist(source: Source<Work>): void {
     this.candidates.remove(source.candidateLink);
-    const host = this.hostsByName.get(source.from);
-    host?.sources.remove(source.readyLink);
-    source.readyLink = undefined;
-    if (host === undefined || host.sources.first !== undefined) return;
-    this.hosts.remove(host.link);
-    this.hostsByName.delete(source.from);
-  }
-}
-
-interface Ranked<Work> {
-  readonly request: Waiting<Work>;
-  rank: number;
-}
-
-/** Sorts by rank, and then ranks each request by the total size up to it. */
-function rankByBytes<Work>(list: Ranked<Work>[]): void {
-  list.sort((one, other) => one.rank - other.rank);
-  let totalBytes = 0;
-  for (const entry of list) {
-    totalBytes += entry.request.sizeBytes;
-    entry.rank = totalBytes;
+    source.readyPlace?.cancel();
+    source.readyPlace = undefined;
   }
 }
 
@@ -217,7 +173,7 @@ function newSource<Work>(key: string, from: string): Source<Work> {
     guessesLeft: 0,
     isInFlight: false,
     pause: undefined,
-    readyLink: undefined,
+    readyPlace: undefined,
     candidateLink: undefined,
   };
 }

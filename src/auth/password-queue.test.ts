@@ -7,6 +7,7 @@ import { bcryptUnits } from '../base/cost.js';
 import { Errors } from '../base/errors.js';
 import { createNodeCrypto } from '../host/node/node-crypto.js';
 import { createMemoryPasswords } from '../sim/world/memory-passwords.js';
+import { CredentialBudget } from './credential-budget.js';
 import { hasSameHash, PasswordQueue } from './password-queue.js';
 import { RIGHT_PASSWORD_MS } from './password-results.js';
 
@@ -16,6 +17,8 @@ const CALL_BYTES = 2048;
 
 const times = (count, make) => Array.from({ length: count }, (_, i) => make(i));
 const countOf = (logins, answer) => logins.filter((login) => login.answer === answer).length;
+
+const budgetOf = (waitingBytesMax) => new CredentialBudget((waitingBytesMax * 4) / 3);
 
 class World {
   time = new VirtualTime();
@@ -35,7 +38,11 @@ class World {
       },
     };
     this.host = { clock: time, timers: time, crypto, passwords };
-    this.queue = new PasswordQueue({ host: this.host, bcryptCost: 10, waitingBytesMax });
+    this.queue = new PasswordQueue({
+      host: this.host,
+      bcryptCost: 10,
+      budget: budgetOf(waitingBytesMax),
+    });
     this.hash = this.hashOf('right');
   }
 
@@ -99,8 +106,8 @@ test('a right password needs no bcrypt for five minutes, and only with its own h
 });
 
 for (const hosts of [1, 5000]) {
-  test(`a burst with one password from ${hosts} hosts takes one bcrypt, also beyond the memory share`, () => {
-    const world = new World(100 * CALL_BYTES);
+  test(`a burst with one password from ${hosts} hosts takes one bcrypt`, () => {
+    const world = new World(6250 * CALL_BYTES);
     const logins = times(5000, (i) => world.send('ann', 'right', { from: `${i % hosts}` }));
     world.time.advance(HASH_MS);
     assert.deepEqual([countOf(logins, true), world.comparisons], [5000, 1]);
@@ -277,7 +284,7 @@ test('repetitions neither reset the pause nor apply to SASL proofs', () => {
 });
 
 test('a caller that has left gets no bcrypt and no response, and takes no memory', () => {
-  const world = new World(10 * CALL_BYTES);
+  const world = new World(1130 * CALL_BYTES);
   world.login('ann', 'old');
   const logins = [world.send('ann', 'old'), ...world.backlog(1000)];
   for (const login of logins) login.cancel();
@@ -287,41 +294,29 @@ test('a caller that has left gets no bcrypt and no response, and takes no memory
   assert.equal(world.comparisons, 12);
 });
 
-test('a flood beyond the memory share loses its own newest logins', () => {
-  const world = new World(100 * CALL_BYTES);
+test('a flood loses its own newest logins, and leaves memory for other users and hosts', () => {
+  const world = new World(1000 * CALL_BYTES);
   for (let i = 0; i < 9; i++) world.login('ann', `wrong${i}`);
-  const flood = times(1000, (i) => world.send('ann', `guess${i}`));
-  const others = [...world.backlog(25), ...world.backlog(25, { from: 'b', password: 'y' })];
-  world.time.advance(999);
-  assert.equal(countOf(flood, Errors.tooManyRequests), 0);
+  const flood = times(2000, (i) => world.send('ann', `guess${i}`));
+  const others = [...world.backlog(80), ...world.backlog(80, { from: 'b', password: 'y' })];
   world.time.advance(1);
   const keptCount = flood.findIndex(({ answer }) => answer === Errors.tooManyRequests);
-  assert.equal(keptCount + countOf(others, undefined), 75 + 1, 'one is in flight');
-  assert.equal(countOf(flood, Errors.tooManyRequests), 1000 - keptCount);
+  assert.deepEqual([keptCount, countOf(flood, Errors.tooManyRequests)], [800, 1200]);
   assert.equal(countOf(others, Errors.tooManyRequests), 0);
-  const large = world.send('ann', 'x', { requestBytes: 30 * CALL_BYTES });
-  assert.deepEqual(
-    world.end(large),
-    { answer: Errors.tooManyRequests, ms: 0 },
-    'no longer a burst',
-  );
+  const large = world.send('bob', 'x', { requestBytes: 30 * CALL_BYTES });
+  assert.equal(world.end(large).answer, Errors.tooManyRequests);
 });
 
-test('logins that fit are not refused, and each burst gets its own second', () => {
-  const world = new World(100 * CALL_BYTES);
-  const logins = [...world.backlog(101), ...world.backlog(16, { from: 'b', password: 'y' })];
-  world.time.advance(1010);
-  assert.equal(countOf(logins, Errors.tooManyRequests), 0, 'the excess was gone after a second');
-  const refusalAfter = (idleMs) => {
-    world.time.advance(idleMs);
-    const large = { requestBytes: 200 * CALL_BYTES, hash: undefined };
-    world.backlog(20, { password: `${idleMs}`, from: 'c' });
-    return world.login('ann', 'x', { ...large, from: 'c' }).ms;
-  };
-  assert.deepEqual(
-    [refusalAfter(20_000), refusalAfter(9000), refusalAfter(10_000)],
-    [1000, 0, 1000],
-  );
+test("a host's first login passes when the memory is used up, and all of it is returned", () => {
+  const world = new World(10 * CALL_BYTES);
+  for (const password of ['x', 'y']) {
+    const logins = times(40, (i) => world.send(`user${i}`, password, { from: `${i % 20}` }));
+    world.time.advance(60_000);
+    assert.deepEqual([countOf(logins, false), countOf(logins, Errors.tooManyRequests)], [20, 20]);
+  }
+  const later = world.backlog(9, { password: 'z' });
+  world.time.advance(60_000);
+  assert.equal(countOf(later, false), 9);
 });
 
 test('a new password is charged, and fails if its verifier cannot be derived', () => {
@@ -331,7 +326,7 @@ test('a new password is charged, and fails if its verifier cannot be derived', (
   const queue = new PasswordQueue({
     host: world.host,
     bcryptCost: 10,
-    waitingBytesMax: 1e9,
+    budget: budgetOf(1e9),
     suffixOf,
   });
   const { answer } = world.after((done) => queue.hash({ ...SENDER, password: 'x', account }, done));
@@ -345,13 +340,13 @@ test('a password that has been right is no longer remembered as wrong', () => {
 });
 
 test('a host with many users cannot take the memory share of a host with one', () => {
-  const world = new World(100 * CALL_BYTES);
+  const world = new World(360 * CALL_BYTES);
   for (let i = 0; i < 9; i++) world.login('ann', `wrong${i}`, { from: 'b' });
   const flood = world.backlog(1000);
   const fleet = times(30, () => world.send('ann', 'right', { from: 'b' }));
   world.time.advance(4000);
   assert.equal(countOf(fleet, true), 30);
-  assert.equal(countOf(flood, Errors.tooManyRequests), 1000 - 17 - 45);
+  assert.equal(countOf(flood, Errors.tooManyRequests), 1000 - 320);
 });
 
 test('without a thread a request fails, and is neither remembered nor counted', () => {
@@ -368,7 +363,7 @@ test('the same password keeps its hash unless the cost differs, and gets the cur
   const world = new World();
   const { host, hash } = world;
   const set = (password, current, options = {}) => {
-    const queue = new PasswordQueue({ host, bcryptCost: 10, waitingBytesMax: 1e9, ...options });
+    const queue = new PasswordQueue({ host, bcryptCost: 10, budget: budgetOf(1e9), ...options });
     return world.after((done) => queue.hash({ ...SENDER, password, current }, done)).answer;
   };
   const withVerifier = set('right', hash, { suffixOf: (_password, done) => done('$SCRAM') });

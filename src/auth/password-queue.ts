@@ -13,8 +13,8 @@
 import { latin1, utf8 } from '../base/bytes.js';
 import { bcryptUnits, type CostAccount, charge } from '../base/cost.js';
 import { type EtcdError, Errors } from '../base/errors.js';
-import { CALL_OVERHEAD_BYTES } from '../base/limits.js';
 import type { Host } from '../host/host.js';
+import type { CredentialBudget } from './credential-budget.js';
 import { PasswordOrder, type Waiting } from './password-order.js';
 import {
   type Comparison,
@@ -26,8 +26,7 @@ import {
 export interface PasswordQueueOptions {
   readonly host: Pick<Host, 'clock' | 'crypto' | 'timers' | 'passwords'>;
   readonly bcryptCost: number;
-  /** What the waiting requests may take for longer than a burst. */
-  readonly waitingBytesMax: number;
+  readonly budget: CredentialBudget;
   /** Derives text to store after a new hash. Yields undefined if it fails. */
   readonly suffixOf?:
     | ((password: string, done: (suffix: string | undefined) => void) => void)
@@ -79,12 +78,6 @@ const NAME_BYTES_MAX = 128;
 const REPETITION_DELAY_MS = 100;
 /** A lookup and its proposal take about 20 µs. */
 const LOOKUPS_PER_SLICE = 512;
-/** A burst with one password is over after a single bcrypt, so it may exceed `waitingBytesMax` for this long. */
-const BURST_MS = 1000;
-/** For this long after a refusal, an excess is not a burst. */
-const OVERLOAD_MS = 10_000;
-/** Refusals make some space at once, because choosing them sorts all requests. */
-const KEPT_PART = 3 / 4;
 
 /** Whether two password fields have the same bcrypt hash, and so accept the same password. */
 export function hasSameHash(one = '', other = ''): boolean {
@@ -101,8 +94,6 @@ export class PasswordQueue {
   private isDrainDue = false;
   /** The guess that was looked up ahead of its turn. It expires, because its caller may leave. */
   private miss: { readonly ordinal: number; readonly untilUs: number } | undefined = undefined;
-  private isSheddingDue = false;
-  private overloadEndUs = 0;
 
   constructor(options: PasswordQueueOptions) {
     this.options = options;
@@ -112,25 +103,25 @@ export class PasswordQueue {
   }
 
   hash(request: NewPassword, done: (hash: string | EtcdError) => void): { cancel(): void } {
-    return this.enqueue({ kind: 'hash', request, done }, request, request.from);
+    return this.enqueue({ kind: 'hash', request, done }, request, '');
   }
 
   compare(login: PasswordLogin, done: (isRight: boolean | EtcdError) => void): { cancel(): void } {
-    const { name, password, hash: field = '', proof, from, account } = login;
+    const { name, password, hash: field = '', proof, account } = login;
     // Like Go's bcrypt, ignore what follows the hash.
     const hasHash = proof === undefined && field.length >= HASH_CHARS;
     const hash = hasHash ? field.slice(0, HASH_CHARS) : this.decoyHash;
-    const key = `${from} ${latin1(utf8(name).slice(0, NAME_BYTES_MAX))}`;
-    return this.enqueue({ kind: 'login', name, password, hash, proof, account, done }, login, key);
+    const user = latin1(utf8(name).slice(0, NAME_BYTES_MAX));
+    return this.enqueue({ kind: 'login', name, password, hash, proof, account, done }, login, user);
   }
 
-  private enqueue(work: Work, { from, requestBytes }: Sender, key: string): { cancel(): void } {
-    const request = this.order.add(work, {
-      from,
-      key,
-      sizeBytes: CALL_OVERHEAD_BYTES + requestBytes,
-    });
-    this.scheduleShedding();
+  private enqueue(work: Work, { from, requestBytes }: Sender, user: string): { cancel(): void } {
+    const { host, budget } = this.options;
+    const release = budget.charge({ host: from, user }, requestBytes);
+    if (release === undefined)
+      return host.timers.after(0, () => work.done?.(Errors.tooManyRequests));
+    const key = work.kind === 'hash' ? from : `${from} ${user}`;
+    const request = this.order.add(work, { from, key }, release);
     return {
       cancel: () => {
         work.done = undefined;
@@ -261,27 +252,6 @@ export class PasswordQueue {
       if (isEqual) done(stored);
       else this.keepOrHash({ password, account }, done);
     });
-  }
-
-  // ---- memory
-
-  private scheduleShedding(): void {
-    const { host, waitingBytesMax } = this.options;
-    if (this.isSheddingDue || this.order.sizeBytes <= waitingBytesMax) return;
-    this.isSheddingDue = true;
-    const isOverloaded = host.clock.monotonicUs() < this.overloadEndUs;
-    host.timers.after(isOverloaded ? 0 : BURST_MS, () => this.shed());
-  }
-
-  private shed(): void {
-    const { host, waitingBytesMax } = this.options;
-    this.isSheddingDue = false;
-    if (this.order.sizeBytes <= waitingBytesMax) return;
-    this.overloadEndUs = host.clock.monotonicUs() + OVERLOAD_MS * 1000;
-    for (const request of this.order.excessOver(waitingBytesMax * KEPT_PART)) {
-      this.order.remove(request);
-      request.work.done?.(Errors.tooManyRequests);
-    }
   }
 }
 

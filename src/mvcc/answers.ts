@@ -65,7 +65,7 @@ export interface TxnResult extends WriteResult {
   readonly revision: Revision;
   readonly succeeded: boolean;
   readonly responses: readonly OpResult[];
-  /** `allows` rejected the response, so `responses` is incomplete. All writes took effect. */
+  /** `allows` rejected the response, so `responses` has no records. All writes took effect. */
   readonly isDiscarded?: true;
 }
 

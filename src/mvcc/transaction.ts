@@ -313,32 +313,43 @@ export class TxnWork implements Work {
     const progress = range.run(slice);
     if (progress !== 'done' && this.mayGrow(range.heldBytes)) return progress;
     this.range = undefined;
-    if (progress !== 'done') return 'done';
-    const result = range.result();
+    const result = progress === 'done' ? range.result() : emptyRange(headerRevision);
     this.add(node, result, result.kvsBytes);
     return 'done';
   }
 
   private add(node: TxnNode, result: OpResult, recordBytes: number): void {
-    if (recordBytes > 0 && !this.mayGrow(recordBytes)) return;
+    if (recordBytes > 0 && !this.mayGrow(recordBytes)) {
+      node.responses.push(withoutRecords(result));
+      return;
+    }
     node.responses.push(result);
     this.totalBytes += recordBytes;
     this.largestBytes = Math.max(this.largestBytes, recordBytes);
   }
 
-  /** If the response may not take these records, it is discarded. The writes continue. */
+  /** If the response may not take these records, it loses all. The writes continue. */
   private mayGrow(recordBytes: number): boolean {
     const allows = this.view.response?.allows;
     const largestBytes = Math.max(this.largestBytes, recordBytes);
     if (allows === undefined || allows(this.totalBytes + recordBytes, largestBytes)) return true;
     this.isDiscarded = true;
-    for (const node of this.nodes) node.responses.length = 0;
+    for (const { responses } of this.nodes)
+      for (const [i, result] of responses.entries()) responses[i] = withoutRecords(result);
     return false;
   }
 }
 
 function emptyRange(revision: Revision): RangeResult {
   return { kind: 'range', revision, count: 0, more: false, kvsCount: 0, kvs: [], kvsBytes: 0 };
+}
+
+function withoutRecords(result: OpResult): OpResult {
+  if (result.kind === 'range') return emptyRange(result.revision);
+  if (result.kind === 'put') return { ...result, prevKv: undefined };
+  if (result.kind !== 'delete-range') return result;
+  const { kind, revision, deleted } = result;
+  return { kind, revision, deleted, prevKvs: [], prevKvsBytes: 0 };
 }
 
 /** The operations of the chosen branches in the order of execution. */

@@ -2,7 +2,7 @@
 //
 // A client that asks for much and reads nothing costs memory only once its answers are made; so
 // a call asks here before it reads the store, or lets a write return values, and what is refused
-// waits with its request alone, a few hundred bytes. It goes on, first come first served, when the
+// waits with its request alone, a few hundred bytes. It goes on, fairly by size class, when the
 // client has taken enough of the earlier answers (by its windows or its socket, it does not matter
 // which), or when these were reset. A waiting call can be cancelled, and its deadline runs.
 //
@@ -12,6 +12,7 @@
 // - Who has next to nothing unsent has room, unless the answers of all connections together have
 //   used up theirs (answer-budget.ts); small ones always pass. Streams never wait for others.
 
+import { FairQueue, type Place, sizeClassOf } from '../base/fair-queue.js';
 import {
   ANSWER_SMALL_BYTES,
   LONG_READS_MAX,
@@ -28,6 +29,7 @@ const LANE_NAMES = ['now', 'read', 'write'] as const;
 
 /** A call that waits. */
 export interface GateCall {
+  readonly request?: Uint8Array | undefined;
   goOn(): void;
 }
 
@@ -46,7 +48,8 @@ export interface GateOptions {
 class Lane {
   readonly placesMax: number;
   taken = 0;
-  readonly waiting = new Set<GateCall>();
+  readonly waiting = new FairQueue<GateCall>();
+  readonly waitingAt = new Map<GateCall, Place>();
 
   constructor(placesMax: number) {
     this.placesMax = placesMax;
@@ -134,14 +137,18 @@ export class AnswerGate implements OutputAccount, BudgetUser {
 
   /** `goOn` is called in a later event. */
   wait(name: LaneName, call: GateCall): void {
-    this.lanes[name].waiting.add(call);
+    const { waiting, waitingAt } = this.lanes[name];
+    if (!waitingAt.has(call))
+      waitingAt.set(call, waiting.group(sizeClassOf(sizeOf(call))).enter(call));
     this.wakeBelowBytes = this.options.bytesMax;
     if (this.isOthers) this.budget?.wait(this);
   }
 
   /** The call is over, or goes on. */
   forget(name: LaneName, call: GateCall): void {
-    if (!this.lanes[name].waiting.delete(call)) return;
+    const { waitingAt } = this.lanes[name];
+    waitingAt.get(call)?.cancel();
+    if (!waitingAt.delete(call)) return;
     const { now, read, write } = this.lanes;
     const left = now.waiting.size + read.waiting.size + write.waiting.size;
     if (left > 0) return;
@@ -180,16 +187,21 @@ export class AnswerGate implements OutputAccount, BudgetUser {
     for (const name of LANE_NAMES) {
       const lane = this.lanes[name];
       // What goes on here fills the room again, or takes the places.
-      for (const call of lane.waiting) {
+      while (lane.waiting.size > 0) {
         if (left === 0) return this.arrange();
         if (!this.hasPlace(name)) {
           if (this.isOthers) this.budget?.wait(this);
           break;
         }
         left--;
+        const call = lane.waiting.take(sizeOf) as GateCall;
         this.forget(name, call);
         call.goOn();
       }
     }
   };
+}
+
+function sizeOf({ request }: GateCall): number {
+  return request?.length ?? 0;
 }

@@ -18,15 +18,26 @@ export interface Flow {
   bytes: number;
   /** What each of its calls is charged besides the request. */
   readonly callBytes: number;
+  /** Of its large gRPC requests that are invited or have arrived (grpc/request-intake). */
+  largeBytes: number;
+  /** Whether it needs narrow windows, and who is notified when that changes. */
+  isNarrow: boolean;
+  readonly onNarrowChanged: (() => void) | undefined;
 }
 
 /** The flows of one connection. */
 export class Flows {
   private readonly budget: RequestBudget;
+  private readonly onNarrowChanged: (() => void) | undefined;
   private readonly byMethod = new Map<Method, Flow>();
 
-  constructor(budget: RequestBudget) {
+  constructor(budget: RequestBudget, onNarrowChanged?: () => void) {
     this.budget = budget;
+    this.onNarrowChanged = onNarrowChanged;
+  }
+
+  get isNarrow(): boolean {
+    return [...this.byMethod.values()].some(({ isNarrow }) => isNarrow);
   }
 
   /** A client stream has none. */
@@ -34,7 +45,9 @@ export class Flows {
     if (method.kind === 'stream') return undefined;
     let flow = this.byMethod.get(method);
     if (flow === undefined) {
-      flow = { bytes: 0, callBytes: method.isLight ? 0 : callBytesOf(this.budget.bytesMax) };
+      const onNarrowChanged = this.onNarrowChanged;
+      const callBytes = method.isLight ? 0 : callBytesOf(this.budget.bytesMax);
+      flow = { bytes: 0, callBytes, largeBytes: 0, isNarrow: false, onNarrowChanged };
       this.byMethod.set(method, flow);
     }
     return flow;
@@ -42,7 +55,7 @@ export class Flows {
 }
 
 /** What a call is charged besides its request. */
-export function callBytesOf(budgetBytes: number): number {
+function callBytesOf(budgetBytes: number): number {
   return Math.max(CALL_OVERHEAD_BYTES, Math.floor(budgetBytes / CALLS_HELD_MAX));
 }
 

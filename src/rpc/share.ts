@@ -4,14 +4,11 @@
 // a budget, and several cannot take the part that is kept for other users. A tenant that holds
 // nothing is always admitted.
 
-import { type EtcdError, Errors } from '../base/errors.js';
 import {
   HTTP2_OUTPUT_BYTES_MAX,
   LONG_READS_OF_SERVER_MAX,
   REQUESTS_HELD_BYTES_MAX,
 } from '../base/limits.js';
-import type { Timers } from '../host/host.js';
-import { callBytesOf } from './request-budget.js';
 
 /**
  * Tenants together may use this part of each shared budget, and one tenant may use this part of what
@@ -64,7 +61,8 @@ export interface CallShare {
   readonly responses: Share;
   readonly streams: Share;
   readonly longReads: Share;
-  readonly proposals: ProposalQueue;
+  /** Proposals without an outcome. Further writes wait in the write queue. */
+  readonly proposals: Share;
 }
 
 export class CallBudgets {
@@ -72,89 +70,22 @@ export class CallBudgets {
   private readonly output: SharedBudget;
   private readonly longReads = new SharedBudget(LONG_READS_OF_SERVER_MAX);
   private readonly proposals = new SharedBudget(PROPOSALS_SHARED);
-  private readonly waiting: SharedBudget;
 
   constructor({
     heldRequestsBytes = REQUESTS_HELD_BYTES_MAX,
     unreadResponsesBytes = HTTP2_OUTPUT_BYTES_MAX,
   } = {}) {
     this.requests = new SharedBudget(heldRequestsBytes);
-    this.waiting = new SharedBudget(heldRequestsBytes / callBytesOf(heldRequestsBytes));
     this.output = new SharedBudget(unreadResponsesBytes);
   }
 
-  newShare(timers: Timers): CallShare {
+  newShare(): CallShare {
     return {
       requests: new Share(this.requests),
       responses: new Share(this.output),
       streams: new Share(this.output),
       longReads: new Share(this.longReads),
-      proposals: new ProposalQueue(timers, new Share(this.proposals), new Share(this.waiting)),
+      proposals: new Share(this.proposals),
     };
   }
-}
-
-interface QueuedProposal {
-  readonly sizeBytes: number;
-  /** True: it is dropped instead of proposed. */
-  isCancelled(): boolean;
-  /** Must call `release` once, when the proposal has its outcome. */
-  start(release: () => void): void;
-  reject(error: EtcdError): void;
-}
-
-/** A large proposal counts as several, so that a share also bounds their bytes. */
-const PROPOSAL_UNIT_BYTES = 262_144;
-
-/** Holds back a tenant's proposals, in order, while its share of them is in flight. */
-class ProposalQueue {
-  private readonly timers: Timers;
-  private readonly inFlight: Share;
-  private readonly waiting: Share;
-  private readonly queue = new Set<QueuedProposal>();
-  private isDrainDue = false;
-
-  constructor(timers: Timers, inFlight: Share, waiting: Share) {
-    this.timers = timers;
-    this.inFlight = inFlight;
-    this.waiting = waiting;
-  }
-
-  /** Calls `start` or `reject`, now or later. */
-  add(proposal: QueuedProposal): void {
-    const units = unitsOf(proposal);
-    if (this.queue.size === 0 && this.inFlight.fits(units)) this.start(proposal);
-    else if (!this.waiting.fits(units)) proposal.reject(Errors.tooManyRequests);
-    else {
-      this.waiting.add(units);
-      this.queue.add(proposal);
-    }
-  }
-
-  private start(proposal: QueuedProposal): void {
-    const units = unitsOf(proposal);
-    this.inFlight.add(units);
-    proposal.start(() => {
-      this.inFlight.add(-units);
-      if (this.isDrainDue || this.queue.size === 0) return;
-      this.isDrainDue = true;
-      this.timers.endOfTurn(() => this.drain());
-    });
-  }
-
-  private drain(): void {
-    this.isDrainDue = false;
-    for (const proposal of this.queue) {
-      const isCancelled = proposal.isCancelled();
-      if (!isCancelled && !this.inFlight.fits(unitsOf(proposal))) return;
-      this.queue.delete(proposal);
-      this.waiting.add(-unitsOf(proposal));
-      if (isCancelled) proposal.reject(Errors.tooManyRequests);
-      else this.start(proposal);
-    }
-  }
-}
-
-function unitsOf({ sizeBytes }: QueuedProposal): number {
-  return 1 + Math.floor(sizeBytes / PROPOSAL_UNIT_BYTES);
 }

@@ -3,12 +3,14 @@
 // The usual request is one message in one frame: it is copied once, into an arena, and belongs to
 // the handler. Otherwise the message is collected. Memory for that is bounded per connection:
 // - a message that fits into a stream's window is collected as it comes;
-// - a larger one first needs a grant (MESSAGE_GRANTS_BYTES_MAX for all together, first come, first
-//   served), then the rest is asked for at once by widening the stream's window;
-// - a stream whose unfinished bytes would exceed MESSAGE_WAITING_BYTES_MAX in sum is reset.
+// - a larger one first needs a grant (MESSAGE_GRANTS_BYTES_MAX for all together, fairly by size
+//   class), then the rest is asked for at once by widening the stream's window;
+// - a server resets a stream whose unfinished bytes would exceed MESSAGE_WAITING_BYTES_MAX in sum;
+// - a client has asked for its responses and resets none. It narrows its windows instead.
 // The declared length is judged before anything is kept: `limitBytes` + 1 is refused at its header.
 
 import type { Arena } from '../base/arena.js';
+import { FairQueue, type Place, sizeClassOf } from '../base/fair-queue.js';
 import {
   HTTP2_STREAM_WINDOW_BYTES,
   MESSAGE_GRANTS_BYTES_MAX,
@@ -23,6 +25,8 @@ export const PREFIX_BYTES = 5;
 const COLLECT_BYTES_START = 1024;
 /** From this size on, a buffer of its own costs less than copying a request into its log entry. */
 const OWN_BUFFER_BYTES_MIN = 4096;
+/** A client has narrow windows from this many bytes without a grant, until no message waits for one. */
+const CROWDED_BYTES = 32 * 1_048_576;
 
 export interface MessageSink {
   /**
@@ -32,8 +36,8 @@ export interface MessageSink {
   onMessage(flag: number, message: Uint8Array, wireBytes: number): void;
   /** A message of this declared length is over the limit; nothing more is read. */
   onTooLarge(lengthBytes: number): void;
-  /** The connection holds too many unfinished messages; nothing more is read. */
-  onOverfull(): void;
+  /** The connection holds too many unfinished messages; nothing more is read. Without it, they wait. */
+  onOverfull?(): void;
   /** If it returns false, the rest of a message gets no credit until the next `askForRest`. */
   mayAskForRest?(lengthBytes: number, bufferBytes: number): boolean;
 }
@@ -65,47 +69,59 @@ export function ownMessage(
 
 /** Memory for unfinished messages, shared by the streams of one connection. */
 export class MessageGrants {
+  isCrowded = false;
+  private readonly onCrowdedChanged: (() => void) | undefined;
   private grantedBytes = 0;
   private waitingBytes = 0;
-  /** In the order of arrival; undefined until one has had to wait. */
-  private line: Set<MessageReader> | undefined = undefined;
+  private readonly line = new FairQueue<MessageReader>();
 
-  /** True: granted. False: the reader's `onGrant` is called when its turn comes. */
-  ask(reader: MessageReader, bytes: number): boolean {
-    const fits = this.grantedBytes + bytes <= MESSAGE_GRANTS_BYTES_MAX;
-    // A message alone is granted even if it is larger than all grants together.
-    if (this.grantedBytes > 0 && (!fits || this.line?.size)) {
-      this.line ??= new Set();
-      this.line.add(reader);
-      return false;
-    }
-    this.grantedBytes += bytes;
-    return true;
+  constructor(onCrowdedChanged?: () => void) {
+    this.onCrowdedChanged = onCrowdedChanged;
+  }
+
+  /** Calls the reader's `onGrant`. If that has to wait, it returns the reader's place in the line. */
+  ask(reader: MessageReader, bytes: number): Place | undefined {
+    if (this.line.size > 0 || !this.fits(bytes))
+      return this.line.group(sizeClassOf(bytes)).enter(reader);
+    this.grant(reader);
+    return undefined;
   }
 
   giveBack(bytes: number): void {
     this.grantedBytes -= bytes;
-    for (const next of this.line ?? []) {
-      const fits = this.grantedBytes + next.wantedBytes() <= MESSAGE_GRANTS_BYTES_MAX;
-      if (this.grantedBytes > 0 && !fits) return;
-      this.grantedBytes += next.wantedBytes();
-      this.leaveLine(next);
-      next.onGrant();
+    while (this.fits(this.line.first?.wantedBytes() ?? 0)) {
+      const next = this.line.take((reader) => reader.wantedBytes());
+      if (next === undefined) break;
+      this.grant(next);
     }
-  }
-
-  leaveLine(reader: MessageReader): void {
-    this.line?.delete(reader);
+    if (this.line.size === 0) this.setCrowded(false);
   }
 
   /** Counts bytes kept without a grant; false: too many. */
   keep(bytes: number): boolean {
     this.waitingBytes += bytes;
+    if (this.waitingBytes > CROWDED_BYTES && this.line.size > 0) this.setCrowded(true);
     return this.waitingBytes <= MESSAGE_WAITING_BYTES_MAX;
   }
 
   release(bytes: number): void {
     this.waitingBytes -= bytes;
+  }
+
+  /** A message alone is granted even if it is larger than all grants together. */
+  private fits(bytes: number): boolean {
+    return this.grantedBytes === 0 || this.grantedBytes + bytes <= MESSAGE_GRANTS_BYTES_MAX;
+  }
+
+  private grant(reader: MessageReader): void {
+    this.grantedBytes += reader.wantedBytes();
+    reader.onGrant();
+  }
+
+  private setCrowded(isCrowded: boolean): void {
+    if (isCrowded === this.isCrowded) return;
+    this.isCrowded = isCrowded;
+    this.onCrowdedChanged?.();
   }
 }
 
@@ -125,6 +141,7 @@ export class MessageReader {
   /** Bytes of this message that the stream's window still counts. */
   private undigested = 0;
   private grant: 'none' | 'waiting' | 'granted' = 'none';
+  private place: Place | undefined = undefined;
   private isStopped = false;
 
   constructor(
@@ -227,7 +244,7 @@ export class MessageReader {
       return start + take;
     }
     this.undigested += take;
-    if (!this.grants.keep(take)) {
+    if (!this.grants.keep(take) && this.sink.onOverfull !== undefined) {
       this.stop();
       this.sink.onOverfull();
     }
@@ -251,10 +268,9 @@ export class MessageReader {
     if (this.sink.mayAskForRest?.(this.length, this.message.length) === false) return;
     if (this.grant === 'granted' || this.length + PREFIX_BYTES <= HTTP2_STREAM_WINDOW_BYTES) {
       this.stream.grant(this.length - this.filled);
-    } else if (this.grants.ask(this, this.length)) {
-      this.onGrant();
     } else {
       this.grant = 'waiting';
+      this.place = this.grants.ask(this, this.length);
     }
   }
 
@@ -272,7 +288,7 @@ export class MessageReader {
     const { grant, filled } = this;
     this.grant = 'none';
     this.filled = 0;
-    if (grant === 'waiting') this.grants.leaveLine(this);
+    this.place?.cancel();
     if (grant === 'granted') this.grants.giveBack(this.length);
     else this.grants.release(filled);
   }

@@ -107,6 +107,12 @@ export class Http1Reader {
     this.sink = sink;
   }
 
+  /** Within a body: how much of it is still to come. Infinity if it has no length. */
+  bodyBytesLeft(): number {
+    if (this.state === State.head) return 0;
+    return this.state === State.bodyLength ? this.left : Infinity;
+  }
+
   /**
    * Reads from `start` on; returns the position behind what was used: less than the length only at
    * the end of a message, or once stopped.

@@ -31,7 +31,7 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { answer, endWithCall } from './answers.js';
-import { callerRefusal, writeFor } from './callers.js';
+import { callerRefusal, hostOf, writeFor } from './callers.js';
 import { grantPermission } from './grant-permission.js';
 import type { Handler, Handlers } from './handlers.js';
 import { headerOnly, withHeader } from './headers.js';
@@ -204,9 +204,9 @@ function hashFor(
   endWithCall(call, work);
 }
 
-function senderOf({ peer: { address }, origin }: ServerCall): Sender {
-  const from = address.kind === 'tcp' ? address.host : address.kind;
-  return { from, requestBytes: origin?.request?.length ?? 0, account: origin };
+function senderOf(call: ServerCall): Sender {
+  const { origin } = call;
+  return { from: hostOf(call), requestBytes: origin?.request?.length ?? 0, account: origin };
 }
 
 function propose(server: WriteServer, call: ServerCall, kind: number, bytes: Uint8Array): void {

@@ -129,7 +129,9 @@ function awaitToken(
   // Without a leader, the token stays unknown and is rejected as invalid.
   if (tokens.indexOf(token) > server.appliedIndex) server.read(() => done(undefined));
   else if (tokens.idTokens?.needsVerification(token)) {
-    tokens.idTokens.verify(token, (error) => done(server.isRunning() ? error : Errors.stopped));
+    tokens.idTokens.verify(token, hostOf(caller), (error) =>
+      done(server.isRunning() ? error : Errors.stopped),
+    );
   } else return false;
   return true;
 }
@@ -145,6 +147,10 @@ function keepVerified(server: MemberView, call: ServerCall): void {
     };
     if (!awaitToken(server, call, again)) again();
   });
+}
+
+export function hostOf({ peer: { address } }: Caller): string {
+  return address.kind === 'tcp' ? address.host : address.kind;
 }
 
 function tokenOf(call: Caller): string | undefined {

@@ -8,7 +8,7 @@ import { putCostBytes } from '../../server/state/quota.js';
 import { newPutRequest } from '../../wire/gen/etcdserverpb.js';
 import { encodeIncrementResponse } from '../../wire/gen/etcdts.js';
 import type { KvServer } from '../server-views.js';
-import { answer } from './answers.js';
+import { answer, endWithCall } from './answers.js';
 import { identityOf } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
@@ -27,8 +27,10 @@ export function counterHandlers(server: KvServer): Handlers<'Counter'> {
 
 function increment(server: KvServer, call: ServerCall, key: string, delta: bigint): void {
   call.trace?.begin('increment', { key: keyText(key) });
-  server.counters.increment(key, {
+  const waiting = server.counters.increment(key, {
     delta,
+    source: call.source,
+    share: call.share,
     deadlineUs: call.deadlineUs,
     isCancelled: () => call.isOver(),
     authorize: () => authorize(server, call, key),
@@ -38,6 +40,7 @@ function increment(server: KvServer, call: ServerCall, key: string, delta: bigin
       answer(call, withHeader(server.header(result.revision), body));
     },
   });
+  endWithCall(call, waiting);
 }
 
 function authorize(server: KvServer, call: ServerCall, key: string): Identity | EtcdError {

@@ -43,6 +43,7 @@ import {
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { answer, endWithCall, goOnIfRoom } from './answers.js';
 import { callerRefusal, hasAged, identityOf, writeFor, userOf } from './callers.js';
+import { planReread } from './discarded-records.js';
 import { putsAfterOpenDelete } from './duplicate-keys.js';
 import type { Handlers } from './handlers.js';
 import { headerOnly } from './headers.js';
@@ -219,7 +220,7 @@ class KvService {
 
   /** HOT: bench/load put. Rejecting a put unread takes a third of the time that serving it does. */
   refusesPut({ source, deadlineUs }: ServerCall): EtcdError | undefined {
-    const isLate = this.server.requests.proposals.rejects(source, deadlineUs);
+    const isLate = this.server.requests.proposals.admission.rejects(source, deadlineUs);
     return isLate ? Errors.tooManyRequests : undefined;
   }
 
@@ -349,6 +350,8 @@ class KvService {
     writeFor(this.server, call, { kind, bytes, response }, (outcome) => {
       if (outcome === Errors.userEmpty) call.fail(this.refusalOfStranger(kind, bytes));
       else if (isEtcdError(outcome)) call.fail(outcome);
+      else if (outcome.kind === 'txn' && outcome.isDiscarded)
+        this.reread(unprobed ?? decodeTxnRequest(bytes), removeProbes(outcome, unprobed), call);
       else this.respond(outcome, call, unprobed);
     });
   }
@@ -368,8 +371,25 @@ class KvService {
       answer(call, encodePutResponse(result, this.server.header(outcome.revision), this.arena));
     } else if (outcome.kind === 'delete-range') this.respondWithRecords(outcome, call);
     else if (outcome.kind !== 'txn') fail('a key-value request must return a key-value result');
-    else if (outcome.isDiscarded) call.fail(discardedError(outcome, this.server.options));
-    else this.respondWithRecords(unprobed ? removeProbes(outcome, unprobed) : outcome, call);
+    else this.respondWithRecords(removeProbes(outcome, unprobed), call);
+  }
+
+  /** Every error says that the Txn was applied. Its permissions were checked then. */
+  private reread(request: TxnRequest, applied: TxnResult, call: ServerCall): void {
+    const failWith = (cause?: EtcdError): void =>
+      call.fail(discardedError(applied, this.server.options, cause));
+    const plan = planReread(request, applied);
+    const read = (): void => {
+      if (plan === undefined || !this.server.isRunning()) failWith();
+      else if (this.largeReads.hasRoom(call, read))
+        this.largeReads.readTxn(call, plan.request, read, (result) => {
+          if (isEtcdError(result)) failWith(result);
+          else this.respondWithRecords(plan.complete(result), call);
+        });
+    };
+    call.release?.();
+    // Not from within the apply loop.
+    endWithCall(call, this.server.host.timers.after(0, read));
   }
 
   private respondWithRecords(result: DeleteResult | TxnResult, call: ServerCall): void {
@@ -401,11 +421,7 @@ class KvService {
   private readTxn(request: TxnRequest, call: ServerCall, isFetched = false): void {
     const { largeReads } = this;
     const again = (): void => this.readTxn(request, call, isFetched);
-    if (!call.hasRoom()) {
-      largeReads.release(call);
-      call.whenRoom(again);
-      return;
-    }
+    if (!largeReads.hasRoom(call, again)) return;
     const { state } = this.server;
     const refusal = (reader: Identity): Refusal => txnRefusal(state, reader, request);
     const who = state.auth.isEnabled ? this.reader(call, refusal) : NOBODY;
@@ -420,18 +436,12 @@ class KvService {
     }
     const { times } = this.server.requests;
     const sinceUs = times.nowUs();
-    const attempt = largeReads.begin(call, again);
-    if (attempt === undefined) return;
-    const respond = (result: TxnResult | EtcdError): void => {
+    largeReads.readTxn(call, request, again, (result) => {
       times.ended(READONLY_TXN, !isEtcdError(result), sinceUs, call.origin);
-      largeReads.release(call);
       if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
       else if (isEtcdError(result)) call.fail(result);
-      else if (result.isDiscarded) attempt.retryOrFail();
       else answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
-    };
-    const work = state.store.readOnlyTxn(request, respond, attempt);
-    if (work !== undefined) largeReads.goOnIfRoom(call, work, again);
+    });
   }
 
   private afterBarrier(isLocal: boolean, call: ServerCall, run: () => void): void {

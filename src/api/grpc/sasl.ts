@@ -30,6 +30,7 @@ import {
 } from '../../wire/sasl.js';
 import type { MemberView } from '../server-views.js';
 import { answer } from './answers.js';
+import { hostOf } from './callers.js';
 import type { Handlers } from './handlers.js';
 import { withHeader } from './headers.js';
 
@@ -188,7 +189,7 @@ export class SaslService {
         this.step(call, { token });
       } else this.finish(call, { name, password: '', isProven: () => userOf() === name });
     };
-    if (idTokens?.needsVerification(token)) idTokens.verify(token, decide);
+    if (idTokens?.needsVerification(token)) idTokens.verify(token, hostOf(call), decide);
     else decide();
   }
 

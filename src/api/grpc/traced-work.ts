@@ -24,30 +24,13 @@ import type { WriteServer } from '../server-views.js';
 const LOST: ReadonlySet<number> = new Set([Code.unavailable, Code.deadlineExceeded]);
 const NO_LEASE = -1n;
 
-/** Proposes a request of this call. A tenant's request waits for its share of the proposals. */
+/** Proposes a request of this call. */
 export function writeTraced(
   server: WriteServer,
   call: ServerCall,
   proposal: Proposal,
   answer: Answer,
 ): void {
-  if (call.share === undefined) {
-    propose(server, call, proposal, answer);
-    return;
-  }
-  call.share.proposals.add({
-    sizeBytes: proposal.bytes.length,
-    isCancelled: () => call.isOver(),
-    start: (release) =>
-      propose(server, call, proposal, (outcome) => {
-        release();
-        answer(outcome);
-      }),
-    reject: answer,
-  });
-}
-
-function propose(server: WriteServer, call: ServerCall, proposal: Proposal, answer: Answer): void {
   const { trace } = call;
   if (trace === undefined) {
     server.write(proposal, answer, call);

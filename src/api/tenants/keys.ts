@@ -4,7 +4,6 @@
 import { fail } from '../../base/assert.js';
 import { Errors, isEtcdError } from '../../base/errors.js';
 import * as pb from '../../wire/gen/etcdserverpb.js';
-import { decodeIncrementRequest } from '../../wire/gen/etcdts.js';
 import { answer } from '../grpc/answers.js';
 import { headerOnly } from '../grpc/headers.js';
 import { validatePut, validateTxn } from '../grpc/validate.js';
@@ -18,7 +17,7 @@ export const KEY_HANDLERS = {
   'KV.Txn': txn,
   'KV.Compact': compact,
   'Watch.Watch': watch,
-  'Counter.Increment': increment,
+  'Counter.Increment': translated,
 };
 
 /** Serves a method by its record alone. */
@@ -41,28 +40,8 @@ function txn(scope: Scope, bytes: Uint8Array): void {
   else translate(scope, request);
 }
 
-function increment(scope: Scope, bytes: Uint8Array): void {
-  translate(scope, decodeIncrementRequest(bytes), (...args) => asProposal(scope, ...args));
-}
-
-/** Increments are proposed in batches that belong to no call, so each counts as one proposal here. */
-function asProposal(
-  { call, share, forward }: Scope,
-  ...[bytes, { ended }]: Parameters<Scope['forward']>
-): void {
-  share.proposals.add({
-    sizeBytes: bytes.length,
-    isCancelled: () => call.isOver(),
-    start: (release) => forward(bytes, { ended, handled: release }),
-    reject: (error) => {
-      ended?.(error.code);
-      call.fail(error);
-    },
-  });
-}
-
-function translate(scope: Scope, request: object, forward = scope.forward): void {
-  const { call, record, tenant, space, quota } = scope;
+function translate(scope: Scope, request: object): void {
+  const { call, record, tenant, space, quota, forward } = scope;
   const { keys } = record;
   if (typeof keys !== 'object') fail(`${record.name} must have key rules`);
   const stored = keys.request(space, request);

@@ -45,22 +45,14 @@ export function adoptLease(
 
 /** Proposes as root. `done` is not called after the member has stopped. */
 function persist(scope: Scope, kind: number, bytes: Uint8Array, done: Answer): void {
-  const { server, share } = scope;
+  const { server, call, share } = scope;
   if (!server.isRunning()) return;
-  const retry = (): void => {
-    if (!server.isRunning()) return;
-    server.host.timers.after(TENANT_CLEANUP_RETRY_MS, () => persist(scope, kind, bytes, done));
+  const onOutcome: Answer = (outcome) => {
+    const isFinal = outcome === Errors.leaseNotFound || outcome === Errors.noSpace;
+    if (!isEtcdError(outcome) || isFinal) done(outcome);
+    else if (server.isRunning())
+      server.host.timers.after(TENANT_CLEANUP_RETRY_MS, () => persist(scope, kind, bytes, done));
   };
-  share.proposals.add({
-    sizeBytes: bytes.length,
-    isCancelled: () => false,
-    start: (release) =>
-      server.write({ kind, bytes, author: server.state.auth.root() }, (outcome) => {
-        release();
-        const isFinal = outcome === Errors.leaseNotFound || outcome === Errors.noSpace;
-        if (isEtcdError(outcome) && !isFinal) retry();
-        else done(outcome);
-      }),
-    reject: retry,
-  });
+  const author = server.state.auth.root();
+  server.write({ kind, bytes, author }, onOutcome, { source: call.source, share });
 }

@@ -225,7 +225,7 @@ class Router {
       tenant,
       space: new Namespace(tenant.keyPrefix, (id) => translateLease(tenant, id)),
       quota: new Quota(server),
-      share: this.budgets.newShare(server.host.timers),
+      share: this.budgets.newShare(),
       rate: new RateLimit(server.host.clock),
       pace: new RateLimit(
         server.host.clock,

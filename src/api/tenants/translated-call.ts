@@ -26,8 +26,6 @@ export interface CallTranslation {
   request?(message: Uint8Array, deliver: (message: Uint8Array | EtcdError) => void): void;
   /** Called with `canceled` when the client leaves, and whenever the handler sets a status. */
   readonly ended?: ((code: StatusCode) => void) | undefined;
-  /** Called when the handler sets a status, even if the client has left. */
-  handled?(): void;
 }
 
 export class TranslatedCall implements ServerCall {
@@ -49,7 +47,7 @@ export class TranslatedCall implements ServerCall {
   }
 
   respond(message: Uint8Array): void {
-    this.handled(Code.ok);
+    this.translation.ended?.(Code.ok);
     const translated = this.translation.response?.(message) ?? message;
     if (isEtcdError(translated)) this.call.fail(translated);
     else this.call.respond(translated);
@@ -58,7 +56,7 @@ export class TranslatedCall implements ServerCall {
   respondChunks(chunks: readonly Uint8Array[], tail?: ResponseTail): void {
     if (this.translation.response !== undefined) this.respond(concatBytes(chunks));
     else {
-      this.handled(Code.ok);
+      this.translation.ended?.(Code.ok);
       this.call.respondChunks(chunks, tail);
     }
   }
@@ -76,12 +74,12 @@ export class TranslatedCall implements ServerCall {
   }
 
   finish(code: StatusCode, message: string, retryAfterMs?: number): void {
-    this.handled(code);
+    this.translation.ended?.(code);
     this.call.finish(code, message, retryAfterMs);
   }
 
   fail(error: EtcdError): void {
-    this.handled(error.code);
+    this.translation.ended?.(error.code);
     this.call.fail(error);
   }
 
@@ -105,11 +103,6 @@ export class TranslatedCall implements ServerCall {
   resume(): void {
     this.isPaused = false;
     if (!this.isTranslating) this.call.resume();
-  }
-
-  private handled(code: StatusCode): void {
-    this.translation.ended?.(code);
-    this.translation.handled?.();
   }
 
   private translate(message: Uint8Array, events: CallEvents): void {

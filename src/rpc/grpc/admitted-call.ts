@@ -70,7 +70,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   protected drainListener: (() => void) | undefined = undefined;
 
   /** Undefined for a client stream, whose messages flow control bounds. */
-  private readonly flow: Flow | undefined;
+  readonly flow: Flow | undefined;
   private chargedBytes = 0;
   private cancelListener: ((reason: CancelReason) => void) | undefined = undefined;
   /** 0 unless the call is unary and slow calls are logged. */

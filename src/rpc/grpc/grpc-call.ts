@@ -48,7 +48,7 @@ import type {
 } from '../server-call.js';
 import { decompress, type DeliveryObserver, InboundMessages } from './grpc-inbound.js';
 import type { RejectionTrailers } from './rejection-trailers.js';
-import type { ConnectionIntake, FlowIntake, LargeRequest } from './request-intake.js';
+import type { LargeRequest, RequestIntake } from './request-intake.js';
 import { TailSender } from './tail-sender.js';
 
 /** Larger messages are sent uncompressed, because gzip needs them whole and blocks the event loop. */
@@ -69,8 +69,7 @@ export interface CallSession {
   /** The same for the calls of one tenant. */
   gatesOf(share: CallShare): Pick<CallSession, 'answers' | 'streams'>;
   readonly flows: Flows;
-  readonly intake: ConnectionIntake;
-  readonly server: CallServer & { readonly arena: Arena };
+  readonly server: CallServer & { readonly arena: Arena; readonly intake: RequestIntake };
 }
 
 export class Http2ServerCall
@@ -333,16 +332,17 @@ export class Http2ServerCall
     this.reader.receive(bytes, start, end);
   }
 
-  private get intake(): FlowIntake {
-    return this.session.intake.of(this.method);
+  private get intake(): RequestIntake {
+    return this.session.server.intake;
   }
 
   mayAskForRest(lengthBytes: number, bufferBytes: number): boolean {
-    if (this.method.kind !== 'unary' || lengthBytes <= SMALL_REQUEST_BYTES) return true;
+    const flow = this.method.kind === 'unary' ? this.flow : undefined;
+    if (flow === undefined || lengthBytes <= SMALL_REQUEST_BYTES) return true;
     if (this.large?.state === 'invited') return true;
     if (this.large === undefined && this.isRefusedUnread(lengthBytes)) return false;
     if (!this.charge(bufferBytes)) return false;
-    this.large ??= this.intake.begin(lengthBytes, () => this.reader?.askForRest());
+    this.large ??= this.intake.begin(flow, lengthBytes, () => this.reader?.askForRest());
     return this.large.state === 'invited';
   }
 
@@ -387,8 +387,8 @@ export class Http2ServerCall
     if (isInvited) this.chargeInvited(length);
     else if (!this.charge(length)) return false;
     this.request = request;
-    if (length > SMALL_REQUEST_BYTES || this.large)
-      this.large = this.intake.onArrived(length, this.large);
+    if (this.flow !== undefined && (length > SMALL_REQUEST_BYTES || this.large))
+      this.large = this.intake.onArrived(this.flow, length, this.large);
     return true;
   }
 

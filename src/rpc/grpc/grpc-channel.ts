@@ -63,6 +63,8 @@ export type ChannelState = 'idle' | 'connecting' | 'ready' | 'draining' | 'close
 
 const CALL_TICK_MS = 10;
 const KEEPALIVE_TICK_MS = 1000;
+/** While many large responses wait, the others send only this much without a grant. */
+const NARROW_WINDOW_BYTES = 16_384;
 const USER_AGENT = 'grpc-etcd-ts/0.1';
 /** Paths whose headers are kept ready. */
 const KNOWN_PATHS_MAX = 64;
@@ -97,7 +99,12 @@ export class ChannelShared {
 export class GrpcChannel implements SocketOwner, CallOwner {
   private readonly options: ChannelOptions;
   private readonly shared: ChannelShared;
-  readonly grants = new MessageGrants();
+  readonly grants: MessageGrants = new MessageGrants(() =>
+    this.options.timers.endOfTurn(() => {
+      const windowBytes = this.grants.isCrowded ? NARROW_WINDOW_BYTES : CHANNEL_STREAM_WINDOW_BYTES;
+      this.socket?.http2.setStreamWindow(windowBytes);
+    }),
+  );
   private current: ChannelState = 'idle';
   private socket: Http2Socket | undefined = undefined;
   private loss: GrpcStatus | undefined = undefined;

@@ -248,8 +248,9 @@ export class GrpcClientCall implements ClientStream, StreamEvents, MessageSink, 
     this.abort({ code: Code.resourceExhausted, message: `grpc: ${words}` });
   }
 
-  onOverfull(): void {
-    this.abort({ code: Code.resourceExhausted, message: 'too many unfinished messages' });
+  onWindowNarrowed(): void {
+    if (this.reader?.isWithin() === false) this.stream?.restoreWindow();
+    else this.reader?.askForRest();
   }
 
   onEnd(): void {

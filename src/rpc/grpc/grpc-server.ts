@@ -35,7 +35,7 @@ import type { CallShare } from '../share.js';
 import { AnswerGate } from '../answer-gate.js';
 import { DeadlineWheel } from '../deadline-wheel.js';
 import { Flows, RequestBudget } from '../request-budget.js';
-import { ConnectionIntake, RequestIntake } from './request-intake.js';
+import { RequestIntake } from './request-intake.js';
 import { type CallSession, Http2ServerCall } from './grpc-call.js';
 import type { GrpcServerOptions } from './grpc-options.js';
 import type { HttpServer } from '../http/http-server.js';
@@ -257,7 +257,6 @@ class GrpcSession implements SocketOwner, CallSession {
   readonly streams: AnswerGate;
   readonly rejections = new RejectionTrailers();
   readonly flows: Flows;
-  readonly intake: ConnectionIntake;
   private readonly web: HttpServer | undefined;
   private readonly webRequests: WebRequests | undefined;
   /** A connection, such as a proxy's, can carry the calls of several tenants. */
@@ -270,10 +269,10 @@ class GrpcSession implements SocketOwner, CallSession {
     this.web = web;
     const { clock, timers, keepalive, concurrentStreamsMax } = server.options;
     const total = server.outputTotal;
-    this.flows = new Flows(server.requests);
-    this.intake = new ConnectionIntake(server.intake, (isNarrow) =>
-      this.socket.http2.setStreamWindow(isNarrow ? NARROW_WINDOW_BYTES : HTTP2_STREAM_WINDOW_BYTES),
-    );
+    this.flows = new Flows(server.requests, () => {
+      const windowBytes = this.flows.isNarrow ? NARROW_WINDOW_BYTES : HTTP2_STREAM_WINDOW_BYTES;
+      this.socket.http2.setStreamWindow(windowBytes);
+    });
     const gates = this.newGates({ answers: server.answerBudget });
     this.answers = gates.answers;
     this.streams = gates.streams;

@@ -8,7 +8,8 @@ import { VirtualTime } from '../../../test/doubles/virtual-time.js';
 import { SEED } from '../../../test/harness/run-settings.js';
 import { createPrng } from '../../host/prng.js';
 import { FrameType } from '../../wire/http2/frames.js';
-import { ConnectionIntake, RequestIntake } from './request-intake.js';
+import { Flows, RequestBudget } from '../request-budget.js';
+import { RequestIntake } from './request-intake.js';
 
 const MIB = 1_048_576;
 const BUDGET_BYTES = 32 * MIB;
@@ -101,6 +102,16 @@ test('large requests of another method do not wait for the backlog of their conn
   world.send(channel, 100, MIB);
   for (const sizeBytes of [2000, 200_000]) world.send(channel, 1, sizeBytes, ECHO);
   assert.deepEqual([world.codes, world.heldBytes()], [[0, 0], SHARE_BYTES]);
+});
+
+test('smaller requests of the same method pass the backlog, one large response later', () => {
+  const world = new World();
+  const channel = world.connected();
+  world.send(channel, 100, MIB);
+  for (const sizeBytes of [2000, 200_000]) world.send(channel, 1, sizeBytes);
+  world.respond(2);
+  const sizes = world.held.map(({ request }) => request.length).filter((size) => size < MIB);
+  assert.deepEqual(sizes, [2000, 200_000]);
 });
 
 test('another connection gets its share, and they take turns', () => {
@@ -197,10 +208,15 @@ function intakeOf(requestsCount) {
   const server = new RequestIntake(time, 100 * requestsCount);
   const events = [];
   const connect = (name) => {
-    const flows = new ConnectionIntake(server, (isNarrow) => events.push(`${name} ${isNarrow}`));
-    const intake = flows.of(WAIT);
-    const begin = (sizeBytes = 100) => intake.begin(sizeBytes, () => events.push(name));
-    return { flows, intake, begin };
+    const flows = new Flows(new RequestBudget(MIB), () => events.push(`${name} ${flows.isNarrow}`));
+    const intakeOfMethod = (method) => ({
+      begin: (sizeBytes = 100) =>
+        server.begin(flows.of(method), sizeBytes, () => events.push(name)),
+      onArrived: (sizeBytes, begun) => server.onArrived(flows.of(method), sizeBytes, begun),
+      end: (request) => server.end(request),
+    });
+    const intake = intakeOfMethod(WAIT);
+    return { flows: { of: intakeOfMethod }, intake, begin: intake.begin };
   };
   const drain = (ms = 0) => {
     time.advance(ms);
@@ -250,10 +266,10 @@ test('the windows are narrow for as long as any method needs that', () => {
   assert.deepEqual([first.state, drain()], ['waiting', 'a true']);
 });
 
-test('a connection that was invited waits behind the others', () => {
+test('a connection that was invited for a run waits behind the others', () => {
   const { connect, drain } = intakeOf(1);
   const [a, b] = ['a', 'b'].map(connect);
-  const [first, second] = [a.begin(), a.begin(), a.begin(), b.begin()];
+  const [first, second] = [a, a, a, b].map(({ begin }) => begin(65_536));
   drain();
   a.intake.end(first);
   assert.equal(drain(), 'a');

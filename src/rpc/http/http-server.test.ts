@@ -68,6 +68,29 @@ test('an answer, its framing, and the next one on the same connection', () => {
   assert.equal(text.ended, false);
 });
 
+test('a request that arrives with the end of a skipped body gets its response', () => {
+  const { world, client } = worldOf(hello);
+  const text = client().write('POST /a HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nbo');
+  world.settle();
+  text.write('dyGET /b HTTP/1.1\r\nHost: x\r\n\r\n');
+  world.settle();
+  assert.match(text.received, /hi \/a.*hi \/b$/s);
+});
+
+for (const [fields, closes] of [
+  ['Content-Length: 262144', false],
+  ['Content-Length: 262145', true],
+  ['Transfer-Encoding: chunked', true],
+  ['Content-Length: 4\r\nExpect: 100-continue', true],
+]) {
+  test(`a response before the body says whether the connection closes: ${JSON.stringify(fields)}`, () => {
+    const { world, client } = worldOf(hello);
+    const text = client().write(`POST /a HTTP/1.1\r\nHost: x\r\n${fields}\r\n\r\n`);
+    world.settle();
+    assert.deepEqual([text.received.includes('Connection: close'), text.ended], [closes, closes]);
+  });
+}
+
 test('a body that nobody reads does not hold up the next request', () => {
   const { world, client } = worldOf(hello);
   const text = client();

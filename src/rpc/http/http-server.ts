@@ -183,6 +183,10 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
     return this.keeps && !this.server.isStopping();
   }
 
+  mayDiscardBody(): boolean {
+    return this.reader.bodyBytesLeft() <= HTTP1_DISCARDED_BYTES_MAX;
+  }
+
   closeIfIdle(): void {
     if (this.current === undefined) this.close();
   }
@@ -198,7 +202,11 @@ class Http1Session implements ConnectionEvents, Http1Sink, ExchangeOwner, WheelI
     }
     const at = this.reader.receive(bytes, 0);
     if (this.isOver) return;
-    if (at < bytes.length) this.holdAhead(bytes, at);
+    if (at < bytes.length) {
+      this.holdAhead(bytes, at);
+      // These bytes follow the end of a body whose response has already left.
+      if (this.current === undefined) this.nextRequest();
+    }
     // The handler runs once it is known what came behind the head: it may take the connection over.
     const fresh = this.fresh;
     this.fresh = undefined;

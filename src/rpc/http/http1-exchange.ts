@@ -37,6 +37,8 @@ export interface ExchangeOwner {
   write(chunks: readonly Uint8Array[]): boolean;
   /** False: no further request will be read. */
   mayKeep(): boolean;
+  /** Whether the rest of the request is known to be short enough to skip. */
+  mayDiscardBody(): boolean;
   /** The answer is complete. `keeps`: the connection may carry another request. */
   onAnswered(keeps: boolean): void;
   onUpgrade(events: ConnectionEvents): Uint8Array;
@@ -194,6 +196,7 @@ export class Http1Exchange implements HttpExchange {
 
   respond(status: number, headers: readonly HttpHeader[], body: Uint8Array): void {
     if (this.answer !== 'none') return;
+    if (!this.owner.mayDiscardBody()) this.keeps = false;
     const hasBody = this.maySendBody(status);
     const length = status === 204 || status === 304 ? [] : [lengthHeader(body.length)];
     const head = this.encode(status, [...this.added, ...headers, this.dateField(), ...length]);
@@ -278,8 +281,7 @@ export class Http1Exchange implements HttpExchange {
 
   private finish(): void {
     this.answer = 'ended';
-    // A client that still waits for 100 Continue may or may not send its body now.
-    this.owner.onAnswered(this.keeps && !(this.wantsContinue && !this.bodyEnded));
+    this.owner.onAnswered(this.keeps);
   }
 
   private maySendBody(status: number): boolean {
@@ -291,7 +293,8 @@ export class Http1Exchange implements HttpExchange {
   }
 
   private encode(status: number, fields: HttpHeader[]): Uint8Array {
-    if (!this.owner.mayKeep()) this.keeps = false;
+    // A client that still waits for 100 Continue may or may not send its body now.
+    if (!this.owner.mayKeep() || (this.wantsContinue && !this.bodyEnded)) this.keeps = false;
     if (fields.some(([name, value]) => isClose(name, value))) this.keeps = false;
     else if (!this.keeps && this.head.minorVersion === 1) fields.push(['Connection', 'close']);
     else if (this.keeps && this.head.minorVersion === 0) fields.push(['Connection', 'keep-alive']);

@@ -18,7 +18,7 @@ import { TenantSpace } from './tenant-space.js';
 
 interface HousekeepingPorts extends Pick<ScrubPorts, 'walExtent'> {
   readonly paths: DataDirPaths;
-  readonly propose: SpacePorts['propose'];
+  readonly hasQueuedWrites: SpacePorts['hasQueuedWrites'];
   readonly followsGoEtcd: SpacePorts['followsGoEtcd'];
   readonly voterQuotas: SpacePorts['voterQuotas'];
   readonly askPeer: AskPeer;
@@ -72,7 +72,6 @@ export class Housekeeping {
     this.corruption.stop();
     this.ages.stop();
     this.compaction?.stop();
-    this.space.pacer?.halt();
     this.scrub.stop();
   }
 }

@@ -8,8 +8,8 @@ import { AlarmType } from '../../wire/gen/etcdserverpb.js';
 import { ReclaimReport } from '../reclaim/reclaim-report.js';
 import { RevisionAges } from '../reclaim/revision-ages.js';
 import * as plans from '../reclaim/space-plan.js';
-import { WritePacer, type WritePacerPorts } from '../reclaim/write-pacer.js';
 import { SpaceAlarm } from '../requests/space-alarm.js';
+import type { Allowance } from '../requests/write-admission.js';
 import { effectiveQuotaBytes, hasRoom } from '../state/quota.js';
 import { type AutoCompaction, proposeCompaction } from './auto-compaction.js';
 import type { Defragmentations } from './defragment.js';
@@ -21,7 +21,8 @@ const FLOOR_AGE_MS = HISTORY_FLOOR_MS + 1;
 const COMPACTION_PAUSE_MS = 100;
 const RETRY_MS = 1000;
 
-export interface SpacePorts extends Pick<WritePacerPorts, 'propose'> {
+export interface SpacePorts {
+  readonly hasQueuedWrites: () => boolean;
   readonly defragmentations: Defragmentations;
   readonly autoCompaction: AutoCompaction | undefined;
   /** Whether the leader is known to be Go etcd. */
@@ -37,7 +38,7 @@ export class SpaceControl {
   /** Undefined without --auto-reclaim, and until the history is measured. */
   estimate: plans.LiveEstimate | undefined;
   /** Both are undefined without --auto-reclaim. */
-  readonly pacer: WritePacer | undefined;
+  readonly allowance: Allowance | undefined;
   private readonly report: ReclaimReport | undefined;
   private readonly member: MaintainedMember;
   private readonly ports: SpacePorts;
@@ -68,14 +69,12 @@ export class SpaceControl {
     if (!options.autoReclaim || this.quotaBytes === Infinity) return;
     const report = new ReclaimReport(log, metrics.server);
     this.report = report;
-    this.pacer = new WritePacer({
-      host,
-      propose: ports.propose,
+    this.allowance = {
       // Every other member may have as much in flight.
-      allowanceBytes: () => (this.allowanceBytes - this.writtenBytes) / this.membersCount,
+      bytes: () => (this.allowanceBytes - this.writtenBytes) / this.membersCount,
       onDelayed: () => report.delayedWrites.value++,
-      onPoll: () => this.check(),
-    });
+      onPoll: () => member.isRunning() && this.check(),
+    };
   }
 
   /** HOT: bench/load put. */
@@ -122,7 +121,7 @@ export class SpaceControl {
     this.measure(nowMs);
     this.historyQuotaBytes = this.findHistoryQuota();
     const isInCharge = this.member.isLeader() || this.actsForLeader();
-    const mayCompact = isInCharge && (!this.pacer || this.historyQuotaBytes < Infinity);
+    const mayCompact = isInCharge && (!this.allowance || this.historyQuotaBytes < Infinity);
     // The writes of an earlier leader were measured by that leader's quota.
     if (mayCompact && !this.mayCompact) this.hasWrite = false;
     this.mayCompact = mayCompact;
@@ -143,14 +142,14 @@ export class SpaceControl {
   }
 
   private findHistoryQuota(): number {
-    if (this.pacer === undefined) return this.quotaBytes;
+    if (this.allowance === undefined) return this.quotaBytes;
     const voterQuotas = this.ports.voterQuotas();
     if (voterQuotas === undefined) return Infinity;
     return plans.historyQuotaOf(this.sizes(), { voterQuotas, wasCompacting: this.mayCompact });
   }
 
   private actsForLeader(): boolean {
-    if (this.pacer === undefined) return false;
+    if (this.allowance === undefined) return false;
     const { state, localId } = this.member;
     const sizes = this.sizes();
     if (plans.hasLowerQuota(sizes)) return false;
@@ -211,7 +210,7 @@ export class SpaceControl {
       mayCompact: this.mayCompact,
       historyQuotaBytes: this.historyQuotaBytes,
       hasWrite: this.hasWrite,
-      isDelaying: this.pacer?.isDelaying ?? false,
+      isDelaying: this.ports.hasQueuedWrites(),
       floorRevision: this.ages.revisionAt(FLOOR_AGE_MS) ?? 0,
       compactingMs: compactingSinceMs === undefined ? undefined : nowMs - compactingSinceMs,
       isCompactionPinned: store.isCompactionPinned,

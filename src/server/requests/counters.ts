@@ -17,11 +17,11 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { fail } from '../../base/assert.js';
 import { addToCounter, parseCounter } from '../../base/counter-value.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
+import { FairQueue, type Place } from '../../base/fair-queue.js';
 import type { MemberId, Revision } from '../../base/units.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';
 import { runningClock } from '../../host/running-clock.js';
-import { callBytesOf } from '../../rpc/request-budget.js';
 import { counterSwap, swappedKey } from '../../wire/counter-swap.js';
 import { encodeTxnRequest, type TxnRequest } from '../../wire/gen/etcdserverpb.js';
 import { decodeKeyValue } from '../../wire/gen/mvccpb.js';
@@ -32,13 +32,14 @@ import type { State } from '../state/state.js';
 import type { Proposal, ProposalCaller } from './propose.js';
 import type { ReadAnswer } from './read.js';
 import { ABANDONED } from './write-admission.js';
+import type { WriteCaller } from './write-queue.js';
 
 /** A counter remembers the members that contend for it for this long after its last use. */
 const COUNTER_IDLE_MS = 500;
 /** The increments of one swap are answered in one event-loop iteration. */
 const SWAP_INCREMENTS_MAX = 20_000;
 
-export interface Increment {
+export interface Increment extends Pick<WriteCaller, 'source' | 'share'> {
   readonly delta: bigint;
   readonly deadlineUs: number;
   isCancelled(): boolean;
@@ -78,30 +79,16 @@ const SLOT_HEARTBEATS_MAX = 5;
 export class Counters {
   private readonly server: CounterServer;
   private readonly queues = new Map<string, CounterQueue>();
-  private pendingCount = 0;
 
   constructor(server: CounterServer) {
     this.server = server;
   }
 
-  /** `done` may run before this returns. */
-  increment(key: string, increment: Increment): void {
-    // An increment stays here after its caller has left, when the request budget no longer counts it.
-    const { heldRequestsBytes } = this.server.options;
-    if (this.pendingCount * callBytesOf(heldRequestsBytes) >= heldRequestsBytes) {
-      increment.done(Errors.tooManyRequests);
-      return;
-    }
+  /** `done` does not run if the increment is canceled while it waits for a swap. */
+  increment(key: string, increment: Increment): Place {
     const queue = this.queues.get(key) ?? new CounterQueue(this.server, key);
     this.queues.set(key, queue);
-    this.pendingCount++;
-    queue.add({
-      ...increment,
-      done: (result) => {
-        this.pendingCount--;
-        increment.done(result);
-      },
-    });
+    return queue.add(increment);
   }
 
   /** The queue that wants the outcome of this committed transaction, whoever proposed it. */
@@ -118,7 +105,10 @@ export class Counters {
 class CounterQueue {
   private readonly server: CounterServer;
   private readonly key: string;
-  private waiting: Queued[] = [];
+  /** By tenant and connection. */
+  private readonly waiting = new FairQueue<Queued>();
+  /** Those of a swap that had no effect. */
+  private retries: readonly Queued[] = [];
   /** A flush is scheduled, or a barrier or a swap is in flight. */
   private isBusy = false;
   /** Members whose last swap failed, in log order, by the 16 bits that request IDs have of them. */
@@ -132,18 +122,22 @@ class CounterQueue {
     this.key = key;
   }
 
-  add(increment: Increment): void {
+  add(increment: Increment): Place {
     const { host, options } = this.server;
     this.usedUs = host.clock.monotonicUs();
     const expiryUs = runningClock(host).at(this.usedUs) + requestTimeoutMs(options) * 1000;
-    this.waiting.push({ increment, expiryUs, isSynced: false });
+    const line = this.waiting.group(increment.share).group(increment.source);
+    const place = line.enter({ increment, expiryUs, isSynced: false });
     this.schedule();
+    return place;
   }
 
   isIdle(nowUs: number): boolean {
-    return (
-      !this.isBusy && this.waiting.length === 0 && nowUs > this.usedUs + COUNTER_IDLE_MS * 1000
-    );
+    return !this.isBusy && this.isEmpty() && nowUs > this.usedUs + COUNTER_IDLE_MS * 1000;
+  }
+
+  private isEmpty(): boolean {
+    return this.waiting.size + this.retries.length === 0;
   }
 
   observe(requestId: bigint, outcome: Outcome): void {
@@ -162,10 +156,10 @@ class CounterQueue {
   }
 
   private schedule(): void {
-    if (this.isBusy || this.waiting.length === 0) return;
+    if (this.isBusy || this.isEmpty()) return;
     this.isBusy = true;
     this.server.host.timers.endOfTurn(() => {
-      if (!this.server.isRunning()) this.reject(this.waiting.splice(0), Errors.stopped);
+      if (!this.server.isRunning()) this.reject(this.take(Infinity), Errors.stopped);
       else if (this.claimSlot()) this.flush(this.takeBatch());
       else this.isBusy = false;
     });
@@ -184,10 +178,18 @@ class CounterQueue {
     return false;
   }
 
+  private take(countMax: number): Queued[] {
+    const taken = [...this.retries];
+    this.retries = [];
+    while (taken.length < countMax && this.waiting.size > 0)
+      taken.push(this.waiting.take() as Queued);
+    return taken;
+  }
+
   private takeBatch(): Queued[] {
     const nowUs = runningClock(this.server.host).monotonicUs();
     const batch: Queued[] = [];
-    for (const queued of this.waiting.splice(0, SWAP_INCREMENTS_MAX)) {
+    for (const queued of this.take(SWAP_INCREMENTS_MAX)) {
       const { increment, expiryUs } = queued;
       if (increment.isCancelled() || expiryUs <= nowUs) increment.done(NOT_APPLIED);
       else batch.push(queued);
@@ -257,7 +259,9 @@ class CounterQueue {
     };
     const isAbandoned = (): boolean => batch.some(({ increment }) => increment.isCancelled());
     const proposal = { kind: RequestKind.txn, bytes, author, deadlineUs };
-    this.server.write(proposal, onOutcome, { isAbandoned, source: this.server });
+    const { source, share } = batch[0].increment;
+    // Other clients may wait for this key, so the swap does not follow its connection's puts.
+    this.server.write(proposal, onOutcome, { isAbandoned, source, share, line: 'counters' });
   }
 
   private reject(batch: readonly Queued[], error: EtcdError): void {
@@ -266,7 +270,7 @@ class CounterQueue {
   }
 
   private resume(retries: readonly Queued[]): void {
-    this.waiting = [...retries, ...this.waiting];
+    this.retries = retries;
     this.isBusy = false;
     this.schedule();
   }

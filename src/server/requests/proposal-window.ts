@@ -45,11 +45,11 @@ export interface ProposalBatch {
 }
 
 export class ProposalWindow {
+  sizeBytes = 0;
   private readonly ports: ProposalWindowPorts;
   private readonly bytesMax: number;
   private batches: ProposalBatch[] = [];
   private count = 0;
-  private sizeBytes = 0;
   /** The latencies of the last two batches that did not overlap, and when the later one ended. */
   private lastLatencyUs = 0;
   private earlierLatencyUs = 0;

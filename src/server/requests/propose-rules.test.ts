@@ -29,6 +29,7 @@ function start(overrides = {}) {
     takesProposals: () => state.hasLeader,
     propose: (entries) => proposed.push(...entries) > 0,
     repetition: { term: () => state.term, actions: { record: (...it) => recorded.push(it) } },
+    allowance: () => undefined,
     timeoutError: () => Errors.timeout,
     applyBacklog: () => 0,
     walBacklogBytes: () => 0,

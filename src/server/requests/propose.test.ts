@@ -40,6 +40,7 @@ class Fixture {
         if (this.accepts) this.batches.push(entries);
         return this.accepts;
       },
+      allowance: () => undefined,
       timeoutError: () => Errors.timeout,
       requestsBytesMax: 2 ** 29,
       applyBacklog: () => 0,

@@ -35,10 +35,12 @@ import {
   DEADLINE_EXCEEDED,
   type Write,
   WriteAdmission,
-  type WriteCaller,
 } from './write-admission.js';
+import type { WriteCaller } from './write-queue.js';
 
 const PROPOSAL_DROPPED = etcdError(Code.unknown, 'raft proposal dropped');
+/** A tenant's large proposal counts as several, so that its share also bounds their bytes. */
+const SHARE_UNIT_BYTES = 262_144;
 
 export interface ProposalCaller extends WriteCaller {
   readonly origin?: CostAccount | undefined;
@@ -74,6 +76,8 @@ interface Waiter {
   readonly answer: Answer;
   readonly caller: ProposalCaller | undefined;
   readonly response: ResponseOptions | undefined;
+  /** What it holds of its tenant's share. */
+  readonly shareUnits: number;
   /** Whether raft has taken it. */
   proposed: boolean;
   /** It went to a leader that leads no more. */
@@ -113,7 +117,7 @@ export class Proposals {
   private hasWaited = false;
   /** Entries are cut from blocks: an array of its own costs more than wrapping the request. */
   private readonly arena = new Arena();
-  private readonly admission: WriteAdmission<Submitted>;
+  readonly admission: WriteAdmission<Submitted>;
 
   constructor(ports: ProposalsPorts) {
     this.ports = ports;
@@ -147,22 +151,14 @@ export class Proposals {
       request,
       answer,
       caller,
+      kind: request.kind,
       sizeBytes: request.bytes.length,
+      dueUs: 0,
       deadlineUs: request.deadlineUs ?? Infinity,
       sinceUs,
       runningSinceUs: ports.running.at(sinceUs),
     };
     this.admission.submit(write, request.kind === RequestKind.leaseRevoke && ports.revokesFirst);
-  }
-
-  /** HOT: bench/load put. If true, the caller must reject such a write with `too many requests`. */
-  rejects(source: object, deadlineUs: number): boolean {
-    return this.admission.rejects(source, deadlineUs);
-  }
-
-  /** HOT: bench/suites/overload. The RPC layer has rejected a call for lack of memory. */
-  onOverBudget(source: object, deadlineUs: number): void {
-    this.admission.onOverBudget(source, deadlineUs);
   }
 
   /** HOT: bench/micro/server. Adds the write to the next batch. */
@@ -192,11 +188,13 @@ export class Proposals {
       answer,
       caller,
       response: request.response,
+      shareUnits: 1 + Math.floor(entry.length / SHARE_UNIT_BYTES),
       proposed: false,
       isDoubtful: false,
       term: 0,
       entry: request.endsWithTerm || ports.repetition === undefined ? undefined : entry,
     };
+    caller?.share?.proposals.add(waiter.shareUnits);
     this.waiters.add(waiter);
     this.queuedEntries.push(entry);
     this.queuedBytes += entry.length;
@@ -365,6 +363,7 @@ export class Proposals {
     // An earlier callback of the same pass may have finished it.
     if (this.waiters.get(waiter.id) === undefined) return;
     this.waiters.delete(waiter);
+    waiter.caller?.share?.proposals.add(-waiter.shareUnits);
     waiter.answer(outcome);
   }
 }

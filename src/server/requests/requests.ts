@@ -12,6 +12,7 @@ import type { FailoverActions } from '../metrics/failover-actions.js';
 import type { MemberMetrics } from '../metrics/metrics.js';
 import { Proposals } from './propose.js';
 import { LinearizableReads } from './read.js';
+import type { Allowance } from './write-admission.js';
 import { RequestIds } from '../state/request-ids.js';
 import { RequestTimes } from '../metrics/request-times.js';
 
@@ -31,6 +32,7 @@ export interface RequestsPorts {
   readonly timeoutError: (sinceUs: number) => EtcdError;
   readonly appliedIndex: () => Index;
   readonly walBacklogBytes: () => number;
+  readonly allowance: () => Allowance | undefined;
   readonly scheduleTurn: () => void;
 }
 
@@ -62,6 +64,7 @@ export class Requests {
       timeoutError: ports.timeoutError,
       applyBacklog: () => ports.committedIndex() - appliedIndex(),
       walBacklogBytes: ports.walBacklogBytes,
+      allowance: ports.allowance,
       requestsBytesMax: options.heldRequestsBytes,
       timers: host.timers,
       ended: (kind, isAnswered, sinceUs) => {

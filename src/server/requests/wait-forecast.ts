@@ -38,14 +38,17 @@ export class WaitForecast {
   onQueued(nowUs: number, wasEmpty: boolean): boolean {
     const isNew = wasEmpty && nowUs - this.queuedUs >= PERIOD_US;
     this.queuedUs = nowUs;
-    if (!isNew) return false;
+    if (isNew) this.restart(nowUs);
+    return isNew;
+  }
+
+  restart(nowUs: number): void {
     this.backlogSinceUs = nowUs;
     this.overloadEndUs = 0;
     this.periodSinceUs = nowUs;
     this.appliedCount = 0;
     this.lastPerUs = Infinity;
     this.earlierPerUs = Infinity;
-    return true;
   }
 
   onApplied(): void {

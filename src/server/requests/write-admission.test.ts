@@ -9,6 +9,7 @@ import {
   encodePutRequest,
   newPutRequest,
 } from '../../wire/gen/etcdserverpb.js';
+import { CallBudgets } from '../../rpc/share.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { DONE } from '../state/applied.js';
 import { RequestIds } from '../state/request-ids.js';
@@ -47,6 +48,7 @@ class Member {
       repetition: { term: () => this.term, actions: { record: () => undefined } },
       takesProposals: () => this.hasLeader,
       propose: (entries) => this.log.push(...entries.map(decodeInternalRaftRequest)) > 0,
+      allowance: () => undefined,
       timeoutError: () => Errors.timeout,
       applyBacklog: () => this.applyBacklog,
       walBacklogBytes: () => this.walBacklogBytes,
@@ -74,8 +76,8 @@ class Member {
   }
 
   /** The key names the connection. */
-  send(key, count, { timeoutMs = Infinity, valueBytes = 0, kind, caller } = {}) {
-    this.sources[key] ??= {};
+  send(key, count, { timeoutMs = Infinity, valueBytes = 0, kind, caller, connection = key } = {}) {
+    this.sources[connection] ??= {};
     const bytes = kind
       ? new Uint8Array()
       : encodePutRequest(newPutRequest({ key, value: new Uint8Array(valueBytes) }));
@@ -86,7 +88,7 @@ class Member {
       this.outcomes[name] = (this.outcomes[name] ?? 0) + 1;
     };
     for (let i = 0; i < count; i++)
-      this.proposals.submit(request, record, { source: this.sources[key], ...caller });
+      this.proposals.submit(request, record, { source: this.sources[connection], ...caller });
     this.time.advance(0);
   }
 
@@ -312,12 +314,13 @@ test('no write is proposed after its deadline, even between two ticks', () => {
 test('writes whose callers have left are dropped, also behind one that waits', () => {
   const member = new Member({ requestsBytesMax: 64 * MIB });
   const caller = { isAbandoned: () => true };
-  member.send('a', 600);
-  member.send('a', 6, { valueBytes: MIB, caller });
+  member.send('a', 599);
+  member.send('a', 1, { valueBytes: 300_000 });
+  member.send('a', 6, { valueBytes: 1_000_000, caller });
   member.send('b', 1, { caller });
   member.time.advance(100);
   assert.deepEqual(member.outcomes, { 'b context canceled': 1 });
-  member.send('a', 2, { valueBytes: MIB, caller });
+  member.send('a', 2, { valueBytes: 1_000_000, caller });
   member.time.advance(100);
   assert.deepEqual([member.outcomes['a context canceled'], member.failedCount], [8, 9]);
   member.send('a', 1, { caller });
@@ -405,9 +408,12 @@ test('a lasting overload is rejected on arrival, and only its own connection', (
 test("memory that runs out is an overload only for a connection's queued writes and their timeout", () => {
   const member = new Member();
   const rejects = (timeoutMs) =>
-    member.proposals.rejects(member.sources.a, member.time.monotonicUs() + timeoutMs * 1000);
+    member.proposals.admission.rejects(
+      member.sources.a,
+      member.time.monotonicUs() + timeoutMs * 1000,
+    );
   const exceed = (source) => () =>
-    member.proposals.onOverBudget(source, member.time.monotonicUs() + 60_000_000);
+    member.proposals.admission.onOverBudget(source, member.time.monotonicUs() + 60_000_000);
   member.time.advance(100_000);
   member.send('a', 5000);
   member.serve(3, 500, exceed({}));
@@ -458,7 +464,8 @@ test('a late write starts an overload for its whole timeout, which spares first 
   assert.ok(member.outcomes[`late ${REJECTED}`] > 0);
   member.send('busy', 100);
   for (let i = 0; i < 50; i++) member.send(`idle ${i}`, 1);
-  const rejects = (source) => member.proposals.rejects(source, member.time.monotonicUs() + 4e6);
+  const rejects = (source) =>
+    member.proposals.admission.rejects(source, member.time.monotonicUs() + 4e6);
   member.send('one', 1);
   assert.deepEqual([rejects({}), rejects(member.sources.one)], [false, true]);
   member.serve(1, 100_000);
@@ -530,4 +537,95 @@ test("progress does not prolong a proposal to a former leader, nor a committed o
   other.proposals.onCommitted(other.ids.ownCounter(other.log[0].header.id));
   other.time.advance(1000);
   assert.deepEqual(other.outcomes, { [`a ${Errors.timeout.message}`]: 1 });
+});
+
+const keysOf = ({ log }) => log.map((entry) => entry.put?.key ?? '-').join('');
+
+test("small writes pass their connection's large ones, and get as many bytes", () => {
+  const member = new Member();
+  member.send('L', 20, { valueBytes: MIB, connection: 'one' });
+  member.send('s', 600, { connection: 'one' });
+  let order = '';
+  while (member.log.length > 0) {
+    order += keysOf(member);
+    member.apply();
+  }
+  assert.match(order, /^LLLs{480,540}Ls+L{16}$/);
+});
+
+test('a tenant has its share of the proposals, divided among its connections', () => {
+  const member = new Member();
+  const caller = { share: new CallBudgets().newShare() };
+  member.send('a', 1000, { caller });
+  member.send('b', 1, { caller });
+  member.send('c', 1);
+  assert.equal(keysOf(member), `${'a'.repeat(250)}c`);
+  member.apply();
+  assert.equal(keysOf(member).indexOf('b'), 32);
+  member.serve(1, 10_000);
+  member.send('d', 100, { caller, valueBytes: 262_144 });
+  assert.equal(caller.share.proposals.held, 2 * member.log.length);
+});
+
+test("a tenant's late writes are no overload for other users", () => {
+  const member = new Member();
+  const caller = { share: new CallBudgets().newShare() };
+  member.serve(10, 1000, () => member.send('a', 300, { caller, timeoutMs: 2000 }));
+  member.send('b', 1000, { timeoutMs: 2000 });
+  member.serve(2, 2000);
+  assert.ok(member.outcomes['a ok'] < 15_000);
+  assert.equal(member.outcomes['b ok'], 1000);
+});
+
+function withAllowance(bytes) {
+  const allowance = {
+    delays: 0,
+    polls: 0,
+    bytes: () => bytes,
+    onDelayed: () => allowance.delays++,
+    onPoll: () => allowance.polls++,
+  };
+  const member = new Member({ allowance: () => allowance });
+  const after = (ms) => {
+    member.time.advance(ms);
+    return keysOf(member);
+  };
+  return { member, allowance, after };
+}
+
+test('without an allowance, writes of keys wait in order, and other requests pass', () => {
+  const { member, allowance, after } = withAllowance(1);
+  const kinds = () => member.log.map((entry) => Object.keys(entry).find((key) => key !== 'header' && entry[key]));
+  for (const name of ['put', 'txn', 'deleteRange', 'compaction'])
+    member.send('a', 1, { kind: RequestKind[name] });
+  member.send('b', 1, { kind: RequestKind.deleteRange });
+  after(10);
+  assert.deepEqual(kinds(), ['put', 'compaction', 'deleteRange']);
+  member.apply();
+  after(10);
+  assert.deepEqual([kinds(), allowance.delays], [['txn', 'deleteRange'], 1]);
+  const { polls } = allowance;
+  after(1000);
+  assert.deepEqual([allowance.polls, polls > 0], [polls, true]);
+});
+
+test('a delay ends after two seconds or a third of the timeout, also for the writes before it', () => {
+  const { member, after } = withAllowance(0);
+  member.send('a', 1);
+  member.send('b', 1, { connection: 'c' });
+  member.send('c', 1, { timeoutMs: 900 });
+  member.send('d', 1, { caller: { isAbandoned: () => true } });
+  assert.deepEqual([299, 1, 1699, 1].map(after), ['', 'bc', 'bc', 'bca']);
+  assert.equal(member.outcomes['d context canceled'], 1);
+});
+
+test('a lasting delay rejects no write', () => {
+  const { member } = withAllowance(0);
+  member.serve(20, 10_000, () => member.send('own', 1, { caller: { source: undefined } }));
+  for (let round = 0; round < 4; round++) {
+    member.send('a', 2000, { timeoutMs: 6000 });
+    member.serve(1.5, 10_000, () => member.send('own', 1, { caller: { source: undefined } }));
+  }
+  member.serve(3, 10_000);
+  assert.equal(member.outcomes['a ok'], 8000);
 });

@@ -2,7 +2,8 @@
 // only if it cannot be served in time, or as the excess of a lasting overload. Its memory is bounded by
 // the RPC layer's request budget.
 //
-// A write passes at once while the proposal window has space, and otherwise joins its connection's queue.
+// A write passes at once while the proposal window has space, and otherwise joins the write queue. The
+// window has two more conditions: a tenant's share of the proposals, and the allowance of --auto-reclaim.
 // A rejected write is in no log, and is safe to retry. The member's own proposals, such as the revocation
 // of an expired lease, never wait here. The request timeout restarts whenever an earlier proposal is applied,
 // so it ends only a request that has stalled.
@@ -10,6 +11,7 @@
 import { Code, Errors, type EtcdError, etcdError } from '../../base/errors.js';
 import type { TimerHandle, Timers } from '../../host/host.js';
 import type { RunningClock } from '../../host/running-clock.js';
+import { RequestKind } from '../../wire/internal-raft-request.js';
 import {
   type ProposalBatch,
   ProposalWindow,
@@ -17,7 +19,7 @@ import {
   WINDOW_GROWTH_MS,
 } from './proposal-window.js';
 import { WaitForecast } from './wait-forecast.js';
-import { WriteQueue } from './write-queue.js';
+import { type QueuedWrite, WriteQueue } from './write-queue.js';
 
 /** A proposal that no leader took within its time: gRPC's words, not etcd's. */
 export const DEADLINE_EXCEEDED = etcdError(Code.deadlineExceeded, 'context deadline exceeded');
@@ -28,16 +30,21 @@ export const ABANDONED = etcdError(Code.canceled, 'context canceled');
 const OVERLOAD_MARGIN = 1.5;
 /** Queued writes whose callers have left may keep this part of the memory for requests. */
 const ABANDONED_SHARE = 1 / 8;
+/** A write waits for an allowance for this long at most, and for this part of its timeout. */
+const DELAY_US_MAX = 2_000_000;
+const DELAY_PART = 1 / 3;
 
-export interface WriteCaller {
-  /** Identifies the client's connection. The member's own proposals have none. */
-  readonly source?: object | undefined;
-  isAbandoned?(): boolean;
+/** Delays puts while a burst outruns the compactions, so that the file stays near the quota. */
+export interface Allowance {
+  /** A put passes while this member has fewer bytes in flight. */
+  bytes(): number;
+  onDelayed(): void;
+  /** Precedes each attempt to release the delayed writes. */
+  onPoll(): void;
 }
 
-export interface Write {
-  readonly caller: WriteCaller | undefined;
-  readonly sizeBytes: number;
+export interface Write extends QueuedWrite {
+  readonly kind: number;
   /** The caller's; Infinity if it has none. */
   readonly deadlineUs: number;
   /** Its arrival, on the real clock and on the running clock. */
@@ -50,6 +57,8 @@ export interface AdmissionPorts extends ProposalWindowPorts {
   readonly running: Pick<RunningClock, 'at'>;
   readonly timers: Pick<Timers, 'after'>;
   readonly timeoutMs: number;
+  /** Undefined without --auto-reclaim. */
+  readonly allowance: () => Allowance | undefined;
   /** Something waits to be flushed at the end of this turn. */
   readonly scheduleTurn: () => void;
 }
@@ -71,6 +80,8 @@ export class WriteAdmission<Item extends Write> {
   private readonly writes: WriteQueue<Item>;
   private readonly priorityWrites: WriteQueue<Item>;
   private fillTimer: TimerHandle | undefined;
+  /** The queued writes wait for an allowance, at least until `fillTimer` fires. */
+  private isDelaying = false;
   /** The ordinal of the last applied proposal, and when that was on the running clock. */
   private appliedId = 0;
   private progressUs = Number.NEGATIVE_INFINITY;
@@ -80,6 +91,7 @@ export class WriteAdmission<Item extends Write> {
     this.batch = batch;
     this.window = new ProposalWindow(ports);
     const queuePorts = {
+      mayPass: (write: Item, isLine: boolean) => this.mayPass(write, isLine),
       failureOf: (write: Item) => this.failureOf(write),
       fail: batch.fail,
       sweepBytes: ports.requestsBytesMax * ABANDONED_SHARE,
@@ -94,31 +106,39 @@ export class WriteAdmission<Item extends Write> {
 
   /** HOT: bench/load put. A write with priority precedes all queued writes that have none. */
   submit(write: Item, hasPriority: boolean): void {
-    const nowUs = write.sinceUs;
-    const source = write.caller?.source;
-    if (write.deadlineUs <= nowUs) this.batch.fail(write, DEADLINE_EXCEEDED);
-    else if (source === undefined || (this.queuedCount === 0 && this.hasRoom(nowUs)))
-      this.batch.add(write);
-    else if (hasPriority) this.priorityWrites.add(source, write);
-    else if (this.rejects(source, write.deadlineUs)) this.batch.fail(write, Errors.tooManyRequests);
+    const { sinceUs: nowUs, deadlineUs, caller } = write;
+    if (this.ports.allowance() !== undefined)
+      write.dueUs = nowUs + Math.min(DELAY_US_MAX, (deadlineUs - nowUs) * DELAY_PART);
+    if (deadlineUs <= nowUs) this.batch.fail(write, DEADLINE_EXCEEDED);
+    else if (caller?.source === undefined || this.isNext(write)) this.batch.add(write);
+    else if (hasPriority || (!changesKeys(write) && this.lacksAllowance()))
+      this.priorityWrites.add(write);
+    else if (caller.share !== undefined) this.enqueue(write);
+    else if (this.rejects(caller.source, deadlineUs))
+      this.batch.fail(write, Errors.tooManyRequests);
     else {
-      if (this.forecast.onQueued(nowUs, this.writes.size === 0)) this.window.forgetLatency();
-      this.writes.add(source, write);
+      const wasEmpty = this.writes.withoutTenant === undefined;
+      if (this.forecast.onQueued(nowUs, wasEmpty)) this.window.forgetLatency();
+      this.enqueue(write);
     }
     this.ports.scheduleTurn();
   }
 
-  /** HOT: bench/load put. If true, the caller must reject the write. */
+  /**
+   * HOT: bench/load put. If true, the caller must reject the write. The forecast leaves tenants out,
+   * because one that waits for its share shows no overload of the member.
+   */
   rejects(source: object, deadlineUs: number): boolean {
-    if (this.writes.size === 0) return false;
-    const ownCount = this.writes.countOf(source);
-    const aheadCount = this.writes.countAhead(ownCount);
+    const writes = this.writes.withoutTenant;
+    if (writes?.groups === undefined) return false;
+    const ownCount = writes.find(source)?.size ?? 0;
+    const aheadCount = Math.min(writes.size, (ownCount + 1) * writes.groups.size);
     return this.forecast.rejects(aheadCount, ownCount === 0, this.ports.nowUs(), deadlineUs);
   }
 
   /** HOT: bench/suites/overload. The RPC layer has rejected a call for lack of memory. */
   onOverBudget(source: object, deadlineUs: number): void {
-    if (this.writes.countOf(source) === 0) return;
+    if (this.writes.withoutTenant?.find(source) === undefined) return;
     const nowUs = this.ports.nowUs();
     this.forecast.onFull(nowUs, deadlineUs - nowUs);
   }
@@ -127,11 +147,13 @@ export class WriteAdmission<Item extends Write> {
   fill(): void {
     if (this.queuedCount === 0) return;
     const nowUs = this.ports.nowUs();
-    while (this.queuedCount > 0 && this.hasRoom(nowUs)) this.addNext();
+    while (this.hasRoom(nowUs)) if (!this.addNext()) break;
     if (this.queuedCount === 0) return;
     // Across a slow disk or link, no other event would let the window grow.
     this.fillTimer ??= this.ports.timers.after(WINDOW_GROWTH_MS, () => {
       this.fillTimer = undefined;
+      if (this.isDelaying) this.ports.allowance()?.onPoll();
+      this.isDelaying = false;
       this.ports.scheduleTurn();
     });
   }
@@ -169,7 +191,7 @@ export class WriteAdmission<Item extends Write> {
     this.forecast.tick(nowUs);
     this.priorityWrites.expire();
     this.writes.expire();
-    if (this.writes.size > 0) this.forecast.onQueued(nowUs, false);
+    if (this.writes.withoutTenant !== undefined) this.forecast.onQueued(nowUs, false);
     const waitedUs = nowUs - this.window.sinceUs;
     const runningUs = this.ports.running.at(nowUs);
     if (this.timeoutFrom(runningUs - waitedUs) <= runningUs) this.window.clear();
@@ -180,17 +202,46 @@ export class WriteAdmission<Item extends Write> {
   /** Fails the queued writes. */
   stop(): void {
     this.fillTimer?.cancel();
-    this.priorityWrites.dropAll(() => Errors.stopped);
-    this.writes.dropAll(() => Errors.stopped);
+    this.priorityWrites.drop(() => Errors.stopped, true);
+    this.writes.drop(() => Errors.stopped, true);
+  }
+
+  private isNext(write: Item): boolean {
+    return this.queuedCount === 0 && this.hasRoom(write.sinceUs) && this.mayPass(write, true);
+  }
+
+  private enqueue(write: Item): void {
+    if (addsData(write) && this.lacksAllowance()) this.ports.allowance()?.onDelayed();
+    this.writes.add(write);
+  }
+
+  /** HOT: bench/load put. */
+  private mayPass(write: Item, isLine: boolean): boolean {
+    if (write.caller?.share?.proposals.fits(1) === false) return false;
+    if (!isLine || !addsData(write) || !this.lacksAllowance()) return true;
+    return write.dueUs <= this.ports.nowUs();
+  }
+
+  private lacksAllowance(): boolean {
+    const allowance = this.ports.allowance();
+    if (allowance === undefined) return false;
+    return this.window.sizeBytes + this.batch.sizeBytes() >= allowance.bytes();
   }
 
   private hasRoom(nowUs: number): boolean {
     return this.window.hasRoom(this.batch.count(), this.batch.sizeBytes(), nowUs);
   }
 
-  private addNext(): void {
-    const write = this.priorityWrites.take() ?? this.writes.take();
+  /** Returns false if no write may pass. */
+  private addNext(): boolean {
+    const write = this.priorityWrites.take() ?? (this.isDelaying ? undefined : this.writes.take());
     if (write !== undefined) this.batch.add(write);
+    else if (this.writes.size > 0 && this.lacksAllowance()) {
+      this.isDelaying = true;
+      // A delay is not an overload, and must fail no write.
+      this.forecast.restart(this.ports.nowUs());
+    }
+    return write !== undefined;
   }
 
   /** HOT: bench/load put. */
@@ -203,7 +254,16 @@ export class WriteAdmission<Item extends Write> {
     const timeoutUs = deadlineUs - nowUs + (runningUs - runningSinceUs);
     const margin = this.forecast.isOverloaded(nowUs, timeoutUs) ? OVERLOAD_MARGIN : 1;
     if (deadlineUs - nowUs >= margin * this.window.latencyUs) return undefined;
-    this.forecast.onMissed(nowUs, timeoutUs);
+    if (caller?.share === undefined) this.forecast.onMissed(nowUs, timeoutUs);
     return Errors.tooManyRequests;
   }
+}
+
+function addsData({ kind }: Write): boolean {
+  return kind === RequestKind.put || kind === RequestKind.txn;
+}
+
+/** These keep their order while puts are delayed. Others, such as a compaction, go first. */
+function changesKeys(write: Write): boolean {
+  return addsData(write) || write.kind === RequestKind.deleteRange;
 }

@@ -1,16 +1,32 @@
-// The writes of clients that wait for the proposal window.
+// The writes of clients that wait for the proposal window, by tenant, connection and size class.
 //
-// Each connection has its own queue, in the order of arrival, and the queues are served round-robin. A
-// burst therefore delays mostly its own connection. The queues have no bound of their own: the RPC layer
-// charges each waiting call to its request budget.
+// A burst therefore delays mostly its own tenant, and there its own connection. The queue has no bound
+// of its own: the RPC layer charges each waiting call to its request budget.
 
 import type { EtcdError } from '../../base/errors.js';
+import { type Condition, FairQueue, sizeClassOf } from '../../base/fair-queue.js';
 import { CALL_OVERHEAD_BYTES } from '../../base/limits.js';
+import type { CallShare } from '../../rpc/share.js';
 
-/** A connection's writes are taken in runs of this much memory, so that their responses share packets. */
-const RUN_BYTES = 65_536;
+export interface WriteCaller {
+  /** Identifies the client's connection. The member's own proposals have none. */
+  readonly source?: object | undefined;
+  /** Of its tenant. */
+  readonly share?: Pick<CallShare, 'proposals'> | undefined;
+  /** Replaces the size class, for a write that need not follow the others of its connection. */
+  readonly line?: string;
+  isAbandoned?(): boolean;
+}
+
+export interface QueuedWrite {
+  readonly caller: WriteCaller | undefined;
+  readonly sizeBytes: number;
+  /** From this time on, it no longer waits for an allowance. */
+  dueUs: number;
+}
 
 export interface WriteQueuePorts<Write> {
+  readonly mayPass: Condition<Write>;
   /** The reason why a write must not be proposed any more. */
   readonly failureOf: (write: Write) => EtcdError | undefined;
   readonly fail: (write: Write, error: EtcdError) => void;
@@ -18,108 +34,68 @@ export interface WriteQueuePorts<Write> {
   readonly sweepBytes: number;
 }
 
-/** The writes of one connection; never empty. */
-interface Line<Write> {
-  readonly source: object;
-  writes: (Write | undefined)[];
-  first: number;
-}
-
-export class WriteQueue<Write extends { readonly sizeBytes: number }> {
-  size = 0;
+export class WriteQueue<Write extends QueuedWrite> {
   private readonly ports: WriteQueuePorts<Write>;
-  private readonly lines = new Map<object, Line<Write>>();
-  /** A Map's iterator also visits the entries that are added later. */
-  private round = this.lines.values();
-  private current: Line<Write> | undefined = undefined;
-  private runBytesLeft = 0;
+  private readonly queue = new FairQueue<Write>();
   private addedBytes = 0;
 
   constructor(ports: WriteQueuePorts<Write>) {
     this.ports = ports;
   }
 
-  countOf(source: object): number {
-    const line = this.lines.get(source);
-    return line === undefined ? 0 : line.writes.length - line.first;
+  get size(): number {
+    return this.queue.size;
   }
 
-  /** About this many writes are taken before the next of a connection that has `ownCount`. */
-  countAhead(ownCount: number): number {
-    return Math.min(this.size, (ownCount + 1) * this.lines.size);
+  /** The writes of users who are not tenants, by connection. */
+  get withoutTenant(): FairQueue<Write> | undefined {
+    return this.queue.find(undefined);
   }
 
-  add(source: object, write: Write): void {
-    const line = this.lines.get(source);
-    if (line === undefined) this.lines.set(source, { source, writes: [write], first: 0 });
-    else line.writes.push(write);
-    this.size++;
-    this.addedBytes += write.sizeBytes + CALL_OVERHEAD_BYTES;
+  /** HOT: bench/load put. */
+  add(write: Write): void {
+    const { caller, sizeBytes, dueUs } = write;
+    const connection = this.queue.group(caller?.share).group(caller?.source);
+    let ahead = connection.group(caller?.line ?? sizeClassOf(sizeBytes)).push(write).previous;
+    for (; ahead !== undefined && ahead.item.dueUs > dueUs; ahead = ahead.previous)
+      ahead.item.dueUs = dueUs;
+    this.addedBytes += sizeBytes + CALL_OVERHEAD_BYTES;
   }
 
-  /** HOT: bench/load put. Removes the next live write. */
+  /** HOT: bench/load put. Removes the next live write that may pass. */
   take(): Write | undefined {
-    while (this.size > 0) {
-      const line = this.current;
-      if (line !== undefined && this.runBytesLeft > 0 && this.dropFirstFailed(line)) {
-        this.runBytesLeft -= (line.writes[line.first]?.sizeBytes ?? 0) + CALL_OVERHEAD_BYTES;
-        return this.shift(line);
-      }
-      this.current = this.round.next().value;
-      this.runBytesLeft = RUN_BYTES;
-      if (this.current === undefined) this.round = this.lines.values();
+    for (;;) {
+      const write = this.queue.take(sizeOf, this.ports.mayPass);
+      const failure = write && this.ports.failureOf(write);
+      if (write === undefined || failure === undefined) return write;
+      this.ports.fail(write, failure);
     }
-    return undefined;
   }
 
   /** Fails the writes that can no longer be proposed. Call it periodically. */
   expire(): void {
-    if (this.addedBytes < this.ports.sweepBytes) {
-      for (const line of [...this.lines.values()]) this.dropFirstFailed(line);
-      return;
-    }
-    this.addedBytes = 0;
-    this.dropAll(this.ports.failureOf);
+    const isSweep = this.addedBytes >= this.ports.sweepBytes;
+    if (isSweep) this.addedBytes = 0;
+    this.drop(this.ports.failureOf, isSweep);
   }
 
-  /** Fails every write for which `failureOf` has an error. */
-  dropAll(failureOf: WriteQueuePorts<Write>['failureOf']): void {
+  /** Fails the writes for which `failureOf` has an error: all, or each line's up to its first live one. */
+  drop(failureOf: WriteQueuePorts<Write>['failureOf'], isSweep: boolean): void {
     const failed: [Write, EtcdError][] = [];
-    for (const line of this.lines.values()) {
-      line.writes = line.writes.filter((write) => {
-        if (write === undefined) return false;
+    for (const line of this.queue.lines()) {
+      for (let left = line.size; left > 0; left--) {
+        const write = line.first as Write;
         const failure = failureOf(write);
-        if (failure !== undefined) failed.push([write, failure]);
-        return failure === undefined;
-      });
-      line.first = 0;
-      if (line.writes.length === 0) this.lines.delete(line.source);
+        if (failure !== undefined) failed.push([line.shift() as Write, failure]);
+        else if (isSweep) line.items.rotate();
+        else break;
+      }
     }
-    this.size -= failed.length;
     // Only now, because a callback may add another write.
     for (const [write, failure] of failed) this.ports.fail(write, failure);
   }
+}
 
-  /** Returns whether a write is left. */
-  private dropFirstFailed(line: Line<Write>): boolean {
-    for (let write = line.writes[line.first]; write; write = line.writes[line.first]) {
-      const failure = this.ports.failureOf(write);
-      if (failure === undefined) return true;
-      this.shift(line);
-      this.ports.fail(write, failure);
-    }
-    return false;
-  }
-
-  private shift(line: Line<Write>): Write | undefined {
-    const write = line.writes[line.first];
-    line.writes[line.first++] = undefined;
-    this.size--;
-    if (line.first === line.writes.length) this.lines.delete(line.source);
-    else if (2 * line.first > line.writes.length) {
-      line.writes = line.writes.slice(line.first);
-      line.first = 0;
-    }
-    return write;
-  }
+function sizeOf({ sizeBytes }: QueuedWrite): number {
+  return sizeBytes;
 }

@@ -102,6 +102,7 @@ function proposalsTo(taken: (data: Uint8Array) => void): Proposals {
       entries.forEach(taken);
       return false;
     },
+    allowance: () => undefined,
     timeoutError: () => Errors.timeout,
     applyBacklog: () => 0,
     ended: () => undefined,
