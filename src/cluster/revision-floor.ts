@@ -5,8 +5,10 @@
 // a recovery: a simple token names one, and Go etcd holds a request until it has applied that entry.
 //
 // Members that are restored on separate hosts must agree, so they use a fixed step instead of their clocks.
+// Two such restores of one file reach the same revision, so a raised cluster allows no future watch.
 
 import { RESTORE_STEP } from '../base/limits.js';
+import { isRaisedApart } from '../base/operator-advice.js';
 
 /** An earlier clock has not been set. */
 export const CLOCK_MS_MIN = Date.UTC(2020, 0);
@@ -34,4 +36,9 @@ export function restoredRevision(data: RestoredData, nowMs: number): number {
   // The rounding hides the uploads that reach an archive between the restores of two hosts.
   const earlierSteps = Math.round((highest - revision) / RESTORE_STEP);
   return revision + (earlierSteps + 1) * RESTORE_STEP;
+}
+
+/** If `currentRevision` is linearizable, a watch from `startRevision` belongs to a replaced history. */
+export function isAheadOfRaised(startRevision: number, currentRevision: number): boolean {
+  return startRevision > currentRevision + 1 && isRaisedApart(currentRevision, 0);
 }

@@ -350,7 +350,8 @@ export class SharedWatch {
   private isLost(receiver: WatchReceiver, answer: UpstreamAnswer | undefined): boolean {
     const compacted = answer?.compactRevision ?? 0;
     if (compacted === 0) return receiver === this.first;
-    return receiver.next > 0 && receiver.next < compacted;
+    // A watch that is not behind the compaction was ahead of a restored cluster.
+    return this.told >= compacted || (receiver.next > 0 && receiver.next < compacted);
   }
 
   /** Another member may have one. Clients that want to know are told when none has. */

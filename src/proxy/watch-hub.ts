@@ -13,6 +13,7 @@ import type { Registry } from '../base/metrics.js';
 import type { Revision } from '../base/units.js';
 import { callWith } from '../client/calls/call-port.js';
 import { isRateLimited } from '../client/calls/transient.js';
+import { isAheadOfRaised } from '../cluster/revision-floor.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import {
   decodeTxnResponse,
@@ -70,7 +71,7 @@ export class WatchHub implements SharedWatchOwner {
     const group = this.groups.get(groupOf(receiver));
     if (group === undefined) return this.open(receiver);
     if (!receiver.mayRead || receiver.next === 0) return this.ask(receiver);
-    const found = nearestTo(receiver.next, group);
+    const found = this.isAhead(receiver.next) ? undefined : nearestTo(receiver.next, group);
     if (found === undefined) this.open(receiver);
     else found.add(receiver);
   }
@@ -85,6 +86,7 @@ export class WatchHub implements SharedWatchOwner {
   onLive(watch: SharedWatch): void {
     for (const other of this.groups.get(groupOf(watch.origin)) ?? []) {
       if (other === watch || !other.isLive || other.told === 0) continue;
+      if (this.isAhead(Math.max(watch.told, other.told))) continue;
       // Who is behind tells the others nothing twice: they know what they have heard.
       if (watch.told >= other.told) watch.moveTo(other);
       else other.moveTo(watch);
@@ -98,6 +100,11 @@ export class WatchHub implements SharedWatchOwner {
     if (others.length > 0) this.groups.set(name, others);
     else this.groups.delete(name);
     for (const receiver of left) this.join(receiver);
+  }
+
+  /** Such a watch is not shared, because the member may have to cancel it. */
+  private isAhead(next: Revision): boolean {
+    return isAheadOfRaised(next, this.ports.newest.revision);
   }
 
   private open(receiver: WatchReceiver): void {

@@ -10,9 +10,13 @@ import { EtcdctlProcess } from '../harness/etcdctl-process.js';
 import { eventually } from '../harness/eventually.js';
 import { temporaryFolder } from '../harness/folders.js';
 import { assertWatchFails, etcdutl, read, restoreAll, write } from '../harness/lost-writes.js';
-import { OUR_ETCD } from '../harness/oracles.js';
+import { findOracles, OUR_ETCD, skipWithout } from '../harness/oracles.js';
+import { startProxy } from '../harness/proxy-process.js';
 
 const THREE = [OUR_ETCD, OUR_ETCD, OUR_ETCD];
+const COMPACTED = /required revision has been compacted/;
+const goEtcdctl = findOracles()?.etcdctl;
+const skip = skipWithout(goEtcdctl);
 
 async function save(t, member) {
   const path = join(temporaryFolder(t, 'snapshot'), 'saved.db');
@@ -136,5 +140,42 @@ test('a watcher of a forced cluster fails after three members are restored below
   restoreAll(cluster.members, 'snapshot', 'restore', path);
   await cluster.start();
   const watch = new EtcdctlProcess(first.clientUrl, `watch k --rev=${seen + 1}`);
-  await watch.fails(/required revision has been compacted/);
+  await watch.fails(COMPACTED);
+});
+
+test('a second restore of three members cancels the watchers ahead of it', { skip }, async (t) => {
+  const cluster = await startCluster(t, { binaries: THREE, flags: ['--enable-v2'] });
+  const [first] = cluster.members;
+  await write(first, 'saved');
+  const path = await save(t, first);
+  const restore = async () => {
+    await cluster.kill9();
+    restoreAll(cluster.members, 'snapshot', 'restore', path);
+    await cluster.start();
+  };
+  await restore();
+  const from = await write(first, 'lost');
+  const running = new EtcdctlProcess(first.clientUrl, `watch k --rev=${from}`, '', goEtcdctl);
+  t.after(() => running.child.kill());
+  const seen = await write(first, 'seen');
+  await eventually(() => assert.match(running.stdout, /seen/));
+  await restore();
+  await running.fails(COMPACTED);
+
+  const v2 = await fetch(`${first.clientUrl}/v2/keys/k?wait=true&waitIndex=${seen + 1}`);
+  assert.deepEqual([v2.status, (await v2.json()).errorCode], [400, 401]);
+
+  const endpoints = [first.clientUrl];
+  const proxy = await startProxy(t, OUR_ETCD, { kind: 'grpc-proxy', endpoints });
+  const resume = (url) => new EtcdctlProcess(url, `watch k --rev=${seen + 1}`).fails(COMPACTED);
+  for (const { clientUrl } of cluster.members) await resume(clientUrl);
+  await resume(proxy.url);
+  // Beside a watch that it could share.
+  const current = await write(first, 'current');
+  const shared = new EtcdctlProcess(proxy.url, `watch k --rev=${current}`);
+  t.after(() => shared.child.kill());
+  await eventually(() => assert.match(shared.stdout, /current/));
+  await resume(proxy.url);
+  await write(first, 'later');
+  await eventually(() => assert.match(shared.stdout, /later/));
 });

@@ -23,8 +23,8 @@ const MEMBER_BUGS: readonly Bug[] = [
     edits: [
       {
         file: 'src/mvcc/watch/watch.ts',
-        find: 'if (watcher.next > newest && ',
-        replace: 'if (watcher.next >= newest && ',
+        find: 'if (watcher.next > newest) this.synced.add(watcher);',
+        replace: 'if (watcher.next >= newest) this.synced.add(watcher);',
       },
     ],
     says: /^watcher \d: (behind .* came|progress .* without)/,

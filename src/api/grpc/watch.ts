@@ -29,6 +29,7 @@ import {
 } from '../../base/limits.js';
 import type { Scalar } from '../../base/metrics.js';
 import type { Revision } from '../../base/units.js';
+import { isAheadOfRaised } from '../../cluster/revision-floor.js';
 import type { Job, TimerHandle } from '../../host/host.js';
 import { runningClock } from '../../host/running-clock.js';
 import type { EventBatch } from '../../mvcc/watch/watch-events.js';
@@ -44,6 +45,7 @@ import {
 } from '../../wire/gen/etcdserverpb.js';
 import { ProtobufError } from '../../wire/protobuf.js';
 import { identityOf } from './callers.js';
+import { FutureWatchers } from './future-watchers.js';
 import type { Handlers } from './handlers.js';
 import { LargeRevision } from './large-revision.js';
 import { StaleTokens } from './clientv3/stale-tokens.js';
@@ -171,6 +173,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
   private share: Share | undefined;
   /** Of a traced stream, by id. */
   private spans: Map<bigint, { end(): void }> | undefined;
+  private future: FutureWatchers | undefined;
   private nextId = 0n;
   private bytes = 0;
   /** No watcher of the stream resumes from an earlier revision. */
@@ -213,6 +216,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
     this.server.metrics.store.watchStreams.value -= 1;
     this.progressTimer?.cancel();
     this.access.close();
+    this.future?.close();
     this.large?.cancel();
     this.count(-this.bytes);
     this.server.watch.removeAll(this.watchers.values());
@@ -281,6 +285,15 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
     this.oldestRevision = Math.min(this.oldestRevision, startRevision);
     this.count(bytes);
     if (request.progressNotify) this.notify(watcher);
+    if (!isAheadOfRaised(startRevision, this.server.state.store.currentRevision)) return;
+    this.future ??= new FutureWatchers(this.server, (ahead) => this.cancelAsCompacted(ahead));
+    this.future.add(watcher);
+  }
+
+  /** Clients read their keys again after this response. */
+  private cancelAsCompacted(watcher: Watcher): void {
+    this.server.watch.remove(watcher);
+    this.deliverCompacted(watcher, this.server.state.store.compactRevision);
   }
 
   /** A stream with watchers stays open, because a client with a fixed token could not resume them. */
@@ -332,6 +345,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
     if (watcher === undefined) return;
     this.server.watch.remove(watcher);
     this.access.forget(watcher);
+    this.future?.forget(watcher);
     this.watchers.delete(id);
     this.spans?.get(id)?.end();
     this.spans?.delete(id);

@@ -3,6 +3,7 @@
 import { concatBytes, EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, STALLED_MEMBER } from '../../base/errors.js';
 import { JSON_PIECE_CHARACTERS } from '../../base/limits.js';
+import { isAheadOfRaised } from '../../cluster/revision-floor.js';
 import {
   decodeWatchResponse,
   encodeWatchRequest,
@@ -37,6 +38,19 @@ const TAG_FRAGMENT = 0x38;
 const CONTROL_BYTES_MAX = 4096;
 
 export function watch(call: V2Call, request: V2Request): void {
+  const { server } = call.ports;
+  if (!isAheadOfRaised(request.waitIndex, server.state.store.currentRevision)) {
+    open(call, request);
+    return;
+  }
+  // The v3 watch would be canceled after the response has begun, too late for an error status.
+  server.read((refusal) => {
+    if (refusal !== undefined) call.refuse(refusal);
+    else if (!call.isOver) open(call, request);
+  });
+}
+
+function open(call: V2Call, request: V2Request): void {
   const { path, flags, waitIndex } = request;
   let hasBegun = false;
   /** The rest of the current response. The v3 stream is paused meanwhile. */
@@ -72,13 +86,16 @@ export function watch(call: V2Call, request: V2Request): void {
     sendLater();
   };
   const onControl = (response: WatchResponse): void => {
-    const oldest = call.ports.server.state.store.compactRevision;
+    const { compactRevision: oldest, currentRevision } = call.ports.server.state.store;
     if (!response.canceled) call.index = response.header?.revision ?? 0;
     if (response.canceled && hasBegun) finish();
     else if (response.canceled) {
       const status = { code: Code.unknown, message: response.cancelReason };
       call.retryOrRefuse(status, () => watch(call, request));
-    } else if (waitIndex > 0 && waitIndex < oldest) {
+    } else if (
+      (waitIndex > 0 && waitIndex < oldest) ||
+      isAheadOfRaised(waitIndex, currentRevision)
+    ) {
       const cause = `the requested history has been cleared [${oldest}/${waitIndex}]`;
       call.fail(new V2Error('indexCleared', cause));
     } else {

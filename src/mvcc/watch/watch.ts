@@ -13,7 +13,6 @@
 // Promises: events of a watcher come in order, each once, none left out, a revision never split.
 // Source: etcd server/storage/mvcc/{watchable_store,watcher_group}.go for what clients see.
 
-import { isRaisedApart } from '../../base/operator-advice.js';
 import { Arena } from '../../base/arena.js';
 import { assert } from '../../base/assert.js';
 import {
@@ -120,7 +119,7 @@ export class WatchFeed {
     const watcher = new Watcher(options, startRevision === 0 ? newest + 1 : startRevision);
     this.changeCount++;
     this.watchersCount++;
-    if (watcher.next > newest && !this.isOfReplacedHistory(watcher)) this.synced.add(watcher);
+    if (watcher.next > newest) this.synced.add(watcher);
     else this.wait(watcher);
     return watcher;
   }
@@ -475,7 +474,7 @@ export class WatchFeed {
 
   private place(watcher: Watcher): boolean {
     const { compactRevision, currentRevision } = this.store;
-    if (watcher.next < compactRevision || this.isOfReplacedHistory(watcher)) {
+    if (watcher.next < compactRevision) {
       watcher.isOver = true;
       this.watchersCount--;
       watcher.sink.deliverCompacted(watcher, compactRevision);
@@ -491,19 +490,6 @@ export class WatchFeed {
     if (walk === undefined && !isRoom) return false;
     (walk ?? this.startWalk(new WatcherIndex(), watcher.next)).index.add(watcher);
     return true;
-  }
-
-  /**
-   * A restore of several members cannot know that an earlier one, or a forced start, had raised the
-   * revision further. No writes lead from this store's revision to one of that history.
-   */
-  private isOfReplacedHistory({ next }: Watcher): boolean {
-    const { compactRevision, currentRevision } = this.store;
-    return (
-      isRaisedApart(compactRevision, 0) &&
-      next > currentRevision &&
-      isRaisedApart(next, currentRevision)
-    );
   }
 
   /** The walk that comes by soonest. */
