@@ -89,8 +89,8 @@ tls:
 networkPolicy:
   # Only members can reach the peer port.
   enabled: false
-  # The "from" lists of a NetworkPolicy, for the other two ports. clientFrom is required.
-  # An empty metricsFrom closes that port. With allowOpenPorts, an empty list allows every source.
+  # The "from" lists of a NetworkPolicy, for the other two ports. Both are required.
+  # With allowOpenPorts, an empty list allows every source.
   clientFrom: []
   metricsFrom: []
   # Lets members reach each other and DNS where another policy denies egress. In any other namespace,

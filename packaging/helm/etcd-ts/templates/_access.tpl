@@ -12,17 +12,17 @@
     {{- if not $policy.clientFrom }}
       {{- $problems = append $problems (printf "The network policy has no sources for the client port: list the clients in %snetworkPolicy.clientFrom." $prefix) }}
     {{- end }}
-    {{- if and .Values.monitoring.enabled (not $policy.metricsFrom) }}
-      {{- $problems = append $problems (printf "The network policy would block Prometheus: list it in %snetworkPolicy.metricsFrom." $prefix) }}
+    {{- if not $policy.metricsFrom }}
+      {{- $problems = append $problems (printf "The network policy has no sources for the metrics port: list the scrapers in %snetworkPolicy.metricsFrom. A selector that matches no pod closes that port." $prefix) }}
     {{- end }}
   {{- else if or $policy.clientFrom $policy.metricsFrom }}
     {{- $problems = append $problems (printf "The sources in networkPolicy have no effect: set %snetworkPolicy.enabled=true, or remove them." $prefix) }}
   {{- else }}
     {{- if not (or $tls.serverSecret .Values.auth.rootSecret) }}
-      {{- $problems = append $problems (printf "Any pod could read and write all data on the client port: set %sauth.rootSecret, %stls.serverSecret, or %snetworkPolicy.enabled with %snetworkPolicy.clientFrom." $prefix $prefix $prefix $prefix) }}
+      {{- $problems = append $problems (printf "Any pod could read and write all data on the client port: set %sauth.rootSecret, %stls.serverSecret, or %snetworkPolicy.enabled with %snetworkPolicy.clientFrom and metricsFrom." $prefix $prefix $prefix $prefix) }}
     {{- end }}
     {{- if not $tls.peerSecret }}
-      {{- $problems = append $problems (printf "Any pod could bypass authentication on the peer port: set %snetworkPolicy.enabled with %snetworkPolicy.clientFrom, or %stls.peerSecret in a new installation." $prefix $prefix $prefix) }}
+      {{- $problems = append $problems (printf "Any pod could bypass authentication on the peer port: set %snetworkPolicy.enabled with %snetworkPolicy.clientFrom and metricsFrom, or %stls.peerSecret in a new installation." $prefix $prefix $prefix) }}
     {{- end }}
   {{- end }}
   {{- with $problems }}

@@ -32,7 +32,7 @@ checksum of the voters' new pod template. Without a cluster, as in `helm templat
       {{- end }}
     {{- end }}
   {{- end }}
-  {{- $checks := list "peerUrl" "metrics" }}
+  {{- $checks := list "peerUrl" }}
   {{- /* Without a ready voter there is no quorum to lose, and the upgrade may be the repair. */}}
   {{- if $state.ready }}
     {{- $checks = concat $checks (list "peerCa" "bootstrap" "scale" "restart" "auth") }}
@@ -159,20 +159,6 @@ state of the lower ones. The gate is on by default in Kubernetes 1.35.0 to 1.35.
   the only voter keeps its client port closed if authentication is off. Run
   "kubectl exec -n {{ $.Release.Namespace }} {{ .name }}-0 -- etcdctl auth status". If it is on, skip the checks.
   Otherwise run etcdctl auth setup first, or set {{ $prefix }}allowOpenPorts=true.
-{{- end }}
-{{- end }}
-{{- end }}
-
-{{- define "etcd-ts.check.metrics" }}
-{{- $ := .root }}
-{{- $prefix := include "etcd-ts.valuePrefix" $ }}
-{{- $policy := $.Values.networkPolicy | default dict }}
-{{- if and $policy.enabled (not (or $policy.metricsFrom $.Values.allowOpenPorts)) }}
-{{- range lookup "networking.k8s.io/v1" "NetworkPolicy" $.Release.Namespace .name | dig "spec" "ingress" list }}
-{{- if and (not .from) (contains "metrics" (toJson .ports)) }}
-  the network policy would close the metrics port, which is open to every pod now.
-  List its scrapers in {{ $prefix }}networkPolicy.metricsFrom, or skip the checks if it has none.
-{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -35,14 +35,12 @@ spec:
         - podSelector:
             matchLabels: {{- include "etcd-ts.selector" . | nindent 14 }}
     {{- range $port, $sources := dict "client" $policy.clientFrom "metrics" $policy.metricsFrom }}
-    {{- /* A rule without sources admits all of them, also in a namespace that denies by default. */}}
-    {{- if or $sources $.Values.allowOpenPorts }}
+    {{- /* A rule without sources admits all of them, so checkAccess requires allowOpenPorts for it. */}}
     - ports:
         - protocol: TCP
           port: {{ $port }}
       {{- with $sources }}
       from: {{ toJson . }}
       {{- end }}
-    {{- end }}
     {{- end }}
 {{- end }}

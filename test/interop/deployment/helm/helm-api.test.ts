@@ -185,7 +185,7 @@ function checkPolicy(sh: Shell): void {
   });
 
   const close = `helm upgrade db ${CHART} --reuse-values --set allowOpenPorts=false`;
-  assert.throws(() => sh(close), /would close the metrics port.*networkPolicy.metricsFrom/);
+  assert.throws(() => sh(close), /list the scrapers in networkPolicy.metricsFrom/);
   sh(`${close} --set 'networkPolicy.metricsFrom[0].podSelector.matchLabels.app=prometheus'`);
   assert.ok(get(sh, 'networkpolicy db').spec.ingress.every(({ from }) => from.length === 1));
 }

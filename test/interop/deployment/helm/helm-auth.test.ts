@@ -27,7 +27,8 @@ const PATIENT = [
   'extraEnv[1].name=ETCDCTL_COMMAND_TIMEOUT,extraEnv[1].value=30s',
 ].join();
 const SINGLE = `voters.count=1,voters.initial=1,voters.minReadySeconds=0,${PATIENT}`;
-const POLICY = 'networkPolicy.enabled=true,networkPolicy.clientFrom[0].podSelector.matchLabels.a=b';
+const POLICY =
+  'networkPolicy.enabled=true,networkPolicy.clientFrom[0].podSelector.matchLabels.a=b,networkPolicy.metricsFrom[0].podSelector.matchLabels.a=b';
 const GO_36 = findInteropProgram('etcd-3.6-early');
 
 const skip =
@@ -204,12 +205,9 @@ async function testOpenData(cluster: KubernetesCluster): Promise<void> {
   await assert.rejects(db.upgrade('auth.rootSecret=root'), { stderr: /Add allowOpenPorts=true/ });
   await db.upgrade('auth.rootSecret=root', OPEN);
   await db.untilRolledOut();
-  await assert.rejects(
-    db.upgrade('allowOpenPorts=false,networkPolicy.metricsFrom[0].ipBlock.cidr=10.0.0.0/8'),
-    {
-      stderr: /the only voter keeps its client port closed/,
-    },
-  );
+  await assert.rejects(db.upgrade('allowOpenPorts=false'), {
+    stderr: /the only voter keeps its client port closed/,
+  });
 
   // No upgrade check sees a new installation on the old volume.
   await db.helm(['uninstall', 'db']);

@@ -108,7 +108,7 @@ test('each port needs protection, or the value that says it is open', { skip }, 
     [policy, /list the clients in networkPolicy.clientFrom/],
     [`${tls},${policy}`, /list the clients in networkPolicy.clientFrom/],
     [`${tls},${client}`, /set networkPolicy.enabled=true/],
-    [`${policy},${client},monitoring.enabled=true`, /would block Prometheus/],
+    [`${policy},${client}`, /: The network policy has no sources for the metrics port/],
     [`${policy},${client},tls.crlSecret=a`, /tls.crlSecret cannot apply/],
   ] as const) {
     await assert.rejects(closed(values), { stderr });
@@ -123,7 +123,6 @@ test('each port needs protection, or the value that says it is open', { skip }, 
     specsOf(manifests, 'NetworkPolicy')[0]
       .ingress.slice(1)
       .map(({ ports, from }) => `${ports[0].port} from ${from ? 'some' : 'all'}`);
-  assert.deepEqual(rules(await closed(`${policy},${client}`)), ['client from some']);
   assert.deepEqual(rules(await closed(`${policy},${client},${metrics},monitoring.enabled=true`)), [
     'client from some',
     'metrics from some',
