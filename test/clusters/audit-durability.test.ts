@@ -71,8 +71,11 @@ test('on a full disk the lines wait, and then only changes are refused', async (
   const { header } = await rpc.kv.range({ key: 'k' });
   assert.equal(header.revision, 1 + count);
   await assert.rejects(rpc.auth.roleAdd({ name: 'r' }), REFUSED);
-  for (const name of ['gateway', 'v2'])
-    assert.match(await (await WRITERS[name](client, member.clientUrl, 'k')).text(), REFUSED);
+  for (const [name, status] of Object.entries({ gateway: 429, v2: 503 })) {
+    const response = await WRITERS[name](client, member.clientUrl, 'k');
+    assert.match(await response.text(), REFUSED);
+    assert.equal(response.status, status);
+  }
   await rpc.kv.txn({ success: [{ requestRange: { key: 'k' } }] });
   assert.deepEqual(await client.alarms.list(), []);
   const body = JSON.stringify({ ID: String(id) });

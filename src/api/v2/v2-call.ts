@@ -14,6 +14,7 @@ import type { Codecs } from '../../wire/method.js';
 import type { BodyHolder } from '../gateway/body-budget.js';
 import type { GatewayCallPorts } from '../gateway/call.js';
 import { textField } from '../grpc/audit/audit-fields.js';
+import { AUDIT_LOG_FULL } from '../grpc/audit/audited-changes.js';
 import { auditRequest, callerOf, type UserPorts } from '../grpc/user-request.js';
 import { type CallerPorts, V2Caller } from './v2-caller.js';
 import { V2Error } from './v2-errors.js';
@@ -289,6 +290,8 @@ export class V2Call implements BodyHolder {
     if (message.endsWith(Errors.permissionDenied.message))
       this.fail(new V2Error('unauthorized', LACKS_PERMISSION), status);
     else if (isDenied) this.fail(new V2Error('unauthorized', 'Insufficient credentials'), status);
+    else if (message === AUDIT_LOG_FULL.message)
+      this.fail(new V2Error('unavailable', message), status);
     else {
       const kind = status.rejectedFor === undefined ? 'internal' : 'busy';
       this.fail(new V2Error(kind, latin1(utf8(message))), status);

@@ -20,6 +20,7 @@ const ERRORS = {
   internal: [300, 500, 'Raft Internal Error'],
   // Go's client leaves a member after any 5xx status, and Patroni retries only after error 300 or 301.
   busy: [300, 429, 'Raft Internal Error'],
+  unavailable: [300, 503, 'Raft Internal Error'],
   indexCleared: [401, 400, 'The event in requested index is outdated and cleared'],
 } as const;
 

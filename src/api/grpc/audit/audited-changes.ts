@@ -5,7 +5,7 @@ import { ProtobufError } from '../../../wire/protobuf.js';
 import { type MethodRecord, recordOf } from '../../methods/records.js';
 import type { AuditSink } from './audit-buffer.js';
 
-const AUDIT_LOG_FULL = etcdError(
+export const AUDIT_LOG_FULL = etcdError(
   Code.resourceExhausted,
   'etcdserver: this member refuses changes until it can write its audit log; free disk space for --audit-log, or restart the reader of its pipe',
 );
