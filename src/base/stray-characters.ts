@@ -18,7 +18,10 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/^["'“‘]|["”]$/, 'includes literal quotes; remove them'],
   [/\s[#;]|#\s/, 'includes a comment; move it to a line of its own'],
   [/^\s|\s$/, 'starts or ends with whitespace; remove it'],
-  [LIKELY_SHELL_SYNTAX, 'includes shell syntax that nothing has expanded; write out the value'],
+  [
+    LIKELY_SHELL_SYNTAX,
+    'includes shell syntax that nothing has expanded; replace it with the literal value',
+  ],
   [/\ufffd/, 'is not valid UTF-8; save the file that sets it as UTF-8'],
 ];
 

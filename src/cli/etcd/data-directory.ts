@@ -44,7 +44,7 @@ export function chooseDataDirectory(
     const source = given ? setting : "the member's name";
     step = found.includes(meant)
       ? `remove the comment or stray characters from ${source}`
-      : `write out the value of ${source}, because nothing expands its shell syntax`;
+      : `replace the shell syntax in ${source} with the literal value, because nothing expands it`;
     choice = emptyBeside(given || name, found);
   } else if (root && environment.ETCDTS_REQUIRE_DATA_DIR === 'true') {
     if (!given && !configPath) step = COPY_SETTINGS;

@@ -270,7 +270,7 @@ test('a path with stray characters is refused, unless it has data', async (t) =>
     const path = `${root}/${variable}-$(hostname)`;
     const variables = { [variable]: scheme + path };
     if (data !== '') mkdirSync(path);
-    await assertRefused(/^refusing to store data in .* write out the value/, '', variables);
+    await assertRefused(/^refusing to store data in .* with the literal value/, '', variables);
     writeFileSync(join(path, data), '');
     await settingsOf('', variables);
   }

@@ -89,12 +89,12 @@ test('unexpanded shell syntax does not start an empty store beside the data', as
   for (const value of [...unexpanded.map(inFolder), '~/etcd-a.etcd', '"$HOME/$(name)"']) {
     const { exitCode, words, lines } = await start(value);
     assert.equal(exitCode, 1, value);
-    assert.match(words, /there is data in ".*etcd-a.etcd"; write out the value of --data-dir/);
+    assert.match(words, /there is data in ".*etcd-a.etcd"; replace the shell syntax in --data-dir/);
     assert.match(lines.join(), /includes (shell syntax|literal quotes)/, value);
   }
   assert.equal((await start(inFolder('%H'))).exitCode, 1);
   assert.equal((await start(inFolder('$HOST'), { HOST: '$(hostname)' })).exitCode, 1);
-  assert.match((await tell([`--name=${root}/$(hostname)`])).words, /of the member's name, because/);
+  assert.match((await tell([`--name=${root}/$(hostname)`])).words, /in the member's name with/);
   const starts = async (value, variables) =>
     assert.equal((await start(value, variables)).settings?.member.dataDir, value);
   await starts(path);

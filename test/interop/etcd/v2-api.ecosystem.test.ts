@@ -222,7 +222,7 @@ test('a copy into another cluster is not served until it is complete', { skip },
   await using client = new Client(target.clientUrl);
 
   await ask(target, 'PUT', '/own', 'value=1');
-  await assert.rejects(copy(), /has 1 keys .* not from a copy; copy into a cluster without them$/m);
+  await assert.rejects(copy(), /has 1 key .* not from a copy; copy into a cluster without them$/m);
   await ask(target, 'DELETE', '/own');
 
   // The quota ends the copy after its first transactions.

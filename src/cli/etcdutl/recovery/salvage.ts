@@ -9,6 +9,7 @@ import { keyText } from '../../../restore/salvage/damage.js';
 import { type SalvageReport, salvage as writeSnapshot } from '../../../restore/salvage/salvage.js';
 import type { Span } from '../../../restore/salvage/surviving-log.js';
 import { badArguments, ExitCode, Failure } from '../../command/failure.js';
+import { keyCountText } from '../../command/key-count.js';
 import type { Call } from '../call.js';
 import { damageLines, isJsonWanted, pathsOf, withSurvey } from './damaged-directory.js';
 import { assertExists, diskWords, newHost } from '../database-file.js';
@@ -85,7 +86,7 @@ function linesOf(report: SalvageReport, path: string): string[] {
     authentication === 'turned-off'
       ? 'authentication: TURNED OFF; enable it before clients can reach the restored cluster'
       : `authentication: ${authentication}`,
-    `wrote ${path} with ${keyCount} keys at revision ${revision}: ${RESULTS[result].text}`,
+    `wrote ${path} with ${keyCountText(keyCount)} at revision ${revision}: ${RESULTS[result].text}`,
   ];
 }
 

@@ -128,7 +128,7 @@ function unseenPeers(member: MemberFacts): Observation[] {
     return {
       severity: 'critical',
       member: member.id,
-      message: `${labelOf(member)}, at revision ${revisionOf([member])}, keeps apart from member ${id}, at revision ${theirs}, which belongs to another history.`,
+      message: `${labelOf(member)}, at revision ${revisionOf([member])}, exchanges no Raft messages with member ${id}, at revision ${theirs}, which belongs to another history.`,
       fix: `Each may have writes that the other lacks. If it is left from before a restore, such as a read replica, stop it to give up its writes; /readyz?verbose has its address. To compare them, include its client URL in --endpoints, or ${HISTORIES_SECTION}.`,
     };
   });

@@ -86,7 +86,7 @@ describe('salvage of etcd 3.4', { skip }, () => {
     for (const each of [path, databasePath(dataDir)]) rmSync(each);
     const replayed = salvage();
     assert.match(replayed.stdout, /older etcd may have applied\n {2}"k1"\n {2}"k2"\n {2}"k3"\n/);
-    assert.match(replayed.stdout, /with 1 keys at revision 2: data may be lost or wrong/);
+    assert.match(replayed.stdout, /with 1 key at revision 2: data may be lost or wrong/);
     assert.deepEqual(await keysAfterRestore(t, path), ['k0']);
   });
 });

@@ -12,6 +12,7 @@ import { V2_COPIED_KEY, V2_COPYING_KEY } from '../../../../base/key-space.js';
 import { BatchWriter, DEFAULT_TXN_OPS } from '../../../../transfer/batch-writer.js';
 import type { Remote } from '../../../../transfer/remote.js';
 import { ExitCode, Failure } from '../../../command/failure.js';
+import { keyCountText } from '../../../command/key-count.js';
 import { bytesOf, quote } from '../../../command/go-text.js';
 import { fetchText } from '../../doctor/probe.js';
 import type { Invocation } from '../../invocation.js';
@@ -70,7 +71,7 @@ async function existingKeys(
     (await client.rpc.kv.range({ ...range, countOnly: true }, call.limit)).count;
   const count = await countOf(subtreeOf(''));
   if (count === 0) return undefined;
-  const keys = `the cluster already has ${count} keys under ${V2_PREFIX}/`;
+  const keys = `the cluster already has ${keyCountText(count)} under ${V2_PREFIX}/`;
   if ((await countOf({ key: V2_COPYING_KEY })) > 0) {
     return {
       description: `${keys} from an unfinished copy`,

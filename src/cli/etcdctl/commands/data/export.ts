@@ -12,6 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { EMPTY_BYTES } from '../../../../base/bytes.js';
 import { EtcdError } from '../../../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { keyCountText } from '../../../command/key-count.js';
 import { bytesOf, quote, systemWords } from '../../../command/go-text.js';
 import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
@@ -71,9 +72,7 @@ export async function exportKeys(call: Invocation): Promise<void> {
     prefix === ''
       ? 'these are all keys; to choose some, add --prefix PREFIX'
       : `these are the keys with the prefix ${quote(prefix)}`;
-  call.warn(
-    `exported ${count} ${count === 1 ? 'key' : 'keys'} at revision ${range.revision} to ${place} (${scope})`,
-  );
+  call.warn(`exported ${keyCountText(count)} at revision ${range.revision} to ${place} (${scope})`);
 }
 
 /** Replaces a regular file only once the new one is complete and durable. */
@@ -105,13 +104,14 @@ export async function importKeys(call: Invocation): Promise<void> {
     await rehearse(remote, records, (done) =>
       progress.tell(`checked ${done} of ${records.length} keys`),
     );
-    if (call.flags.boolean('dry-run')) outcome = `checked ${records.length} keys; ${outcome}`;
+    if (call.flags.boolean('dry-run'))
+      outcome = `checked ${keyCountText(records.length)}; ${outcome}`;
     else {
       await writeRecords(remote, records, (done) => {
         progress.tell(`${done} of ${records.length} keys`);
         outcome = `at least ${done} of ${records.length} keys were imported, and it is safe to repeat the import`;
       });
-      outcome = `imported ${records.length} keys`;
+      outcome = `imported ${keyCountText(records.length)}`;
     }
   } catch (error) {
     throw failureOf(error, path, outcome);

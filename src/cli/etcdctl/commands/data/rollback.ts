@@ -14,6 +14,7 @@ import {
   type RollbackResult,
 } from '../../../../client/admin/rollback.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
+import { keyCountText } from '../../../command/key-count.js';
 import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
@@ -68,7 +69,9 @@ export async function rollback(call: Invocation): Promise<void> {
     throw new Failure(ExitCode.error, `nothing was written: ${objection}`);
   const { applied, conflicts } = await apply(call, client, plan);
   for (const { key } of conflicts) call.out.line(`conflict ${quote(key)}`);
-  call.say(`rolled back ${applied} of ${plan.changes.length} keys to revision ${source.revision}`);
+  call.say(
+    `rolled back ${applied} of ${keyCountText(plan.changes.length)} to revision ${source.revision}`,
+  );
   if (conflicts.length > 0) {
     throw new Failure(
       ExitCode.error,
@@ -80,7 +83,7 @@ export async function rollback(call: Invocation): Promise<void> {
 function summaryOf({ changes }: RollbackPlan): string {
   const counts = new Map<string, number>();
   for (const { action } of changes) counts.set(action, (counts.get(action) ?? 0) + 1);
-  const parts = [...counts].map(([action, count]) => `${action} ${count} keys`);
+  const parts = [...counts].map(([action, count]) => `${action} ${keyCountText(count)}`);
   return `${parts.join(', ')} (--list prints each)`;
 }
 
