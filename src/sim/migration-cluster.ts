@@ -7,6 +7,7 @@ import { silentLogger } from '../base/log.js';
 import { foundingMembers } from '../cluster/founding.js';
 import { clusterIdOf } from '../cluster/identity.js';
 import { restoreSnapshot } from '../server/snapshots/snapshot-restoration.js';
+import { RENEW_EACH_MS } from '../transfer/lease-copies.js';
 import { Migration, type MigrationOptions } from '../transfer/migration.js';
 import type { MirrorOptions } from '../transfer/mirror.js';
 import { Remote } from '../transfer/remote.js';
@@ -94,11 +95,12 @@ export class MigrationCluster extends ClientCluster {
       running.exit = { error };
       kill();
     };
-    const poll = async (): Promise<void> => {
-      for (; isRunning; await this.sleep(POLL_EACH_MS)) await migration.poll();
+    const repeat = async (pauseMs: number, work: () => Promise<void>): Promise<void> => {
+      for (; isRunning; await this.sleep(pauseMs)) await work();
     };
     (once ? migration.once() : migration.run()).then(exit, exit);
-    poll().catch(exit);
+    repeat(POLL_EACH_MS, () => migration.poll()).catch(exit);
+    repeat(RENEW_EACH_MS, () => migration.mirror.renewLeases()).catch(exit);
     return running;
   }
 

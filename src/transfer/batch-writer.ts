@@ -20,6 +20,8 @@ export interface Change {
   /** undefined deletes the key. */
   readonly value: Uint8Array | undefined;
   readonly lease?: bigint | undefined;
+  /** The lease of the original, for which `LeaseCopies` sets `lease`. */
+  readonly sourceLease?: bigint | undefined;
   /** `migrate` writes nothing if the key has a higher mod revision. With 0, the key must not exist. */
   readonly modRevisionMax?: number;
   /** The source's record, if the change is a watch event. */

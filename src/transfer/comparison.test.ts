@@ -79,10 +79,7 @@ test('a plan summarizes the source, and recognizes exactly its keys', async () =
     kv('d', 10),
   ]))
     plan.add(pair);
-  assert.deepEqual(
-    [plan.versionMax, plan.leased, plan.newest.map((it) => it[2])],
-    [7, 1, [9, 4, 3]],
-  );
+  assert.deepEqual([plan.versionMax, plan.newest.map((it) => it[2])], [7, [9, 4, 3]]);
   assert.deepEqual(
     [plan.written, plan.deleted, plan.isDestructive, plan.isEmpty],
     [1, 1, true, false],

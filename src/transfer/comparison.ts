@@ -48,10 +48,14 @@ export async function* pairKeys(
   }
 }
 
-/** Equal keys of other clients are rewritten, so that the migration owns them. */
+/**
+ * Equal keys of other clients are rewritten, so that the migration owns them. A leased key always
+ * has a change, because the keys alone do not show whether its copy has the right lease.
+ */
 export function changeOf(pair: Pair, deletesExtra: boolean): Change | undefined {
   const { key, original, copy, isOwn } = pair;
   if (original === undefined) return deletesExtra || isOwn ? { key, value: undefined } : undefined;
+  if (original.lease !== 0n) return { key, value: original.value, sourceLease: original.lease };
   return isOwn && isEqual(original, copy) ? undefined : { key, value: original.value };
 }
 
@@ -66,8 +70,6 @@ export function isConflict(pair: Pair, acceptedRevision: number): boolean {
 export class Plan {
   sourceKeys = 0;
   destinationKeys = 0;
-  /** Source keys with a lease. */
-  leased = 0;
   /** Destination keys that only other clients have written, and that the source lacks. */
   extra = 0;
   /** Their hashes. */
@@ -110,7 +112,6 @@ export class Plan {
     this.versionMax = Math.max(this.versionMax, original.version);
     this.fingerprints.push(fingerprintOf(original));
     if (isChanged) this.written++;
-    if (original.lease !== 0n) this.leased++;
     // The lease of an intact copy is the migration's own.
     const isKept =
       isIntact && copy ? bytesEqual(copy.value, original.value) : isEqual(original, copy);

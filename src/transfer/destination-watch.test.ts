@@ -13,7 +13,11 @@ async function start(extraKeys = new Set([hashKey('d/extra')])) {
   const cluster = new ScriptedCluster();
   for (const key of ['d/extra', 'd/copy', 'd/copy']) cluster.write(key, 'v');
   const warnings = [];
+  const source = new ScriptedCluster();
+  source.write('s/copy', 'v');
   const options = {
+    source: source.remote,
+    prefix: 's/',
     destination: cluster.remote,
     destinationPrefix: 'd/',
     stateKey: 'd/state',
@@ -22,7 +26,7 @@ async function start(extraKeys = new Set([hashKey('d/extra')])) {
   const store = new PositionStore(options);
   await store.load();
   const context = { ...options, store, warn: (message) => warnings.push(message) };
-  const watch = new DestinationWatch(context, { extraKeys });
+  const watch = new DestinationWatch(context, { plan: { extraKeys }, revision: 101 });
   await store.claim({ revision: 1, copying: false });
   const replicate = (key) =>
     store.commit({ changes: [{ key, value: Uint8Array.of(1) }] }, (all) =>

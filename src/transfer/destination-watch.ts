@@ -1,14 +1,16 @@
 // Detects that another client has changed the copy since it was compared with the source.
 //
 // The migration knows the revisions of its own transactions. Any other event is harmless only if
-// its key was created by another client, and the migration has not written that key since.
+// its key was created by another client, and the migration has not written that key since, or if it
+// deletes a copy that a later source event replaces anyway, as the expiry of a lease does.
 
 import { prefixRange } from '../client/calls/keys.js';
 import { EtcdError } from '../client/client.js';
 import type { ResponseWatch } from '../client/keyspace/watch.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
+import type { Inspection } from './authorization.js';
 import type { Change } from './batch-writer.js';
-import { EXTRA_KEYS_MAX, type Plan } from './comparison.js';
+import { EXTRA_KEYS_MAX } from './comparison.js';
 import type { MigrationContext } from './inspector.js';
 import { quoteKey } from './transfer-error.js';
 import { hashKey } from './witnesses.js';
@@ -28,14 +30,17 @@ export class DestinationWatch {
   private checkedRevision: number;
   /** The migration's last write of each key after that revision, oldest first. */
   private readonly unchecked = new Map<string, number>();
+  /** The newest source revision of which the destination has, or is getting, a copy. */
+  private sourceRevision: number;
   private isDamaged = false;
   private hasWarned = false;
   private unknownResults = 0;
 
-  constructor(context: MigrationContext, plan: Plan) {
+  constructor(context: MigrationContext, { plan, revision }: Inspection) {
     const { destination, destinationPrefix, store } = context;
     this.context = context;
     this.extraKeys = plan.extraKeys;
+    this.sourceRevision = revision;
     this.checkedRevision = store.checkpoint.loadedAt;
     // Starting at the compared revision makes a compaction of any later one an error.
     this.watch = destination.client.watchResponses({
@@ -74,13 +79,18 @@ export class DestinationWatch {
 
   /** Makes a source event conditional on the last revision at which its copy is known to be intact. */
   conditional(change: Change): Change {
-    const intactAt = Math.max(this.checkedRevision, this.unchecked.get(change.key) ?? 0);
-    return { ...change, modRevisionMax: change.origin?.version === 1 ? 0 : intactAt };
+    const { key, origin } = change;
+    // Another client may have created the key after its copy had expired.
+    const isExtra = this.extraKeys.size > 0 && this.extraKeys.has(hashKey(key));
+    const intactAt = this.unchecked.get(key) ?? (isExtra ? 0 : this.checkedRevision);
+    const modRevisionMax = origin?.version === 1 ? 0 : intactAt;
+    return { ...change, modRevisionMax };
   }
 
   /** Records a transaction of the migration, which the watch may show much later. */
   noteWrite(changes: readonly Change[], revision: number): void {
-    for (const { key } of changes) {
+    for (const { key, origin } of changes) {
+      this.sourceRevision = Math.max(this.sourceRevision, origin?.modRevision ?? 0);
       this.unchecked.delete(key);
       this.unchecked.set(key, revision);
     }
@@ -102,7 +112,7 @@ export class DestinationWatch {
           // An event can arrive before the response to its transaction.
           if (kv.modRevision > store.checkpoint.modRevision) await store.settled();
           if (this.isClosed) return;
-          this.isDamaged = !this.admit(kv);
+          this.isDamaged = !this.admit(kv) && !(await this.isObsoleteDeletion(kv));
           if (this.isDamaged) return this.close();
         }
         const last = events.at(-1)?.kv?.modRevision;
@@ -114,6 +124,15 @@ export class DestinationWatch {
       if (!(error instanceof EtcdError)) throw error;
       warn(`cannot watch the destination (${error.message}); comparing both clusters instead`);
     }
+  }
+
+  /** Whether the event deletes a copy whose original the source has deleted or rewritten since. */
+  private async isObsoleteDeletion({ key, version }: KeyValue): Promise<boolean> {
+    if (version !== 0 || this.extraKeys.size >= EXTRA_KEYS_MAX) return false;
+    const { source, prefix, destinationPrefix } = this.context;
+    const original = prefix + key.slice(destinationPrefix.length);
+    const [kv] = (await source.range({ key: original, keysOnly: true })).kvs;
+    return kv === undefined || kv.modRevision > this.sourceRevision;
   }
 
   private forgetCheckedWrites(): void {

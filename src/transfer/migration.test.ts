@@ -585,17 +585,28 @@ test('keys that no longer share a source lease get separate ones, even with the 
   assert.notEqual(it.leaseOf('a'), it.leaseOf('c'));
 });
 
-for (const [when, txn] of [
-  ['before its keys are written', 2],
-  ['before the verification', 3],
+for (const [when, txn, endsAtSource, copy, said] of [
+  ['before its keys are written', 2, false, 'a=1 b=1 c=1 d=1', /^synchronized.*verified 4 keys/],
+  ['on both sides before that', 2, true, 'b=1 d=1', /^2 leased keys have reached.*verified 2 keys/],
+  ['before the verification', 3, false, 'b=1 d=1', /^2 leased keys have reached.*verified 2 keys/],
 ]) {
-  test(`a lease that expires ${when} is reported, and leaves no key`, async () => {
+  test(`a lease that expires ${when} leaves "${copy}"`, async () => {
     const it = startLeased();
-    it.beforeTxn(txn, () => it.destination.expire([...it.destination.leases.keys()][0]));
-    assert.deepEqual([await it.once(), it.copy()], ['done', 'b=1 d=1']);
-    assert.match(it.messages.slice(-2).join(), /^2 leased keys have reached.*verified 2 keys/);
+    it.beforeTxn(txn, () => {
+      it.destination.expire([...it.destination.leases.keys()][0]);
+      if (endsAtSource) it.source.leases.delete(1n);
+    });
+    assert.deepEqual([await it.once(), it.copy()], ['done', copy]);
+    assert.match(it.messages.slice(-2).join(), said);
   });
 }
+
+test('a key that expires before its lease is replaced does not count as verified', async () => {
+  const it = startLeased();
+  it.beforeTxn(3, () => it.destination.expire(it.leaseOf('a')));
+  assert.deepEqual([await it.once({ operationsMax: 4 }), it.copy()], ['done', 'b=1 c=1 d=1']);
+  assert.match(it.messages.slice(-2).join(), /^1 leased keys have reached.*verified 3 keys/);
+});
 
 for (const change of ['a', 'a=1']) {
   test(`a client's "${change}" on a leased copy fails the verification`, async () => {
@@ -605,12 +616,86 @@ for (const change of ['a', 'a=1']) {
   });
 }
 
-test('following removes the leases of --once, and a later --once restores them', async () => {
+for (const [name, prepare] of [
+  ['a first copy', () => {}],
+  ['--once', (it) => it.once()],
+  [
+    'the expiry of all copies',
+    async (it) => {
+      await it.once();
+      it.destination.pass(200);
+    },
+  ],
+  [
+    'a release that copied no leases',
+    async (it) => {
+      await it.once();
+      for (const kv of it.destination.kvs) kv.lease = 0n;
+    },
+  ],
+]) {
+  test(`following after ${name} attaches leases, and --once takes their margin`, async () => {
+    const it = startLeased();
+    await prepare(it);
+    const { state } = await it.run();
+    assert.deepEqual([await state(), it.ttls()], ['following', '54 - 54 103']);
+    assert.deepEqual([await it.once(), it.ttls()], ['done', '51 - 51 100']);
+    assert.doesNotMatch(it.messages.join(), /overwriting|another client/);
+  });
+}
+
+test('events attach and detach leases, and a reconnection rewrites nothing', async () => {
   const it = startLeased();
-  await it.once();
   const { state } = await it.run();
-  assert.deepEqual([await state(), it.ttls()], ['following', '- - - -']);
-  assert.match(it.messages.join(), /3 keys have a lease.*end with a --once run/);
-  assert.doesNotMatch(it.messages.join(), /overwriting/);
-  assert.deepEqual([await it.once(), it.ttls()], ['done', '51 - 51 100']);
+  it.original('a=2');
+  it.source.write('s/b', '2', 2n);
+  it.source.status.raftIndex = ++it.source.status.raftAppliedIndex;
+  assert.deepEqual([await state(), it.ttls()], ['following', '- 103 54 103']);
+  reconnect(it);
+  await state();
+  assert.match(it.messages.at(-2), /\(0 written, 0 deleted\)/);
+  assert.equal(it.destination.leases.size, 2);
 });
+
+test('copies that expire while their originals live are copied again', async () => {
+  const it = startLeased();
+  const { migration, state } = await it.run();
+  it.destination.pass(60);
+  assert.equal(await migration.lag(), undefined);
+  assert.deepEqual([await state(), it.ttls()], ['following', '54 - 54 43']);
+  assert.doesNotMatch(it.messages.join(), /another client/);
+});
+
+/** The copies `a` and `c` expire before the events arrive that delete `a` and rewrite `c`. */
+async function expireAhead(meanwhile) {
+  const it = startLeased();
+  const { migration, state } = await it.run();
+  const [watch] = it.source.watches.splice(0);
+  const events = [];
+  it.source.watches.push({ offer: (more) => events.push(...more) });
+  it.original('a c=2');
+  it.destination.expire(it.leaseOf('a'));
+  await state();
+  meanwhile(it);
+  await state();
+  it.messages.length = 0;
+  watch.offer(events);
+  return { ...it, migration, state };
+}
+
+test('copies that expire ahead of their events need no comparison', async () => {
+  const it = await expireAhead(() => {});
+  assert.deepEqual([await it.state(), it.copy(), it.messages], ['following', 'b=1 c=2 d=1', []]);
+  it.foreign('c');
+  assert.equal(await it.migration.lag(), undefined);
+});
+
+for (const [key, outcome, copy] of [
+  ['a', 'following', 'a=x b=1 c=2 d=1'],
+  ['c', 'conflict', 'b=1 c=x d=1'],
+]) {
+  test(`a client's key "${key}" in place of an expired copy is kept`, async () => {
+    const it = await expireAhead(({ foreign }) => foreign(`${key}=x`));
+    assert.deepEqual([await it.state(), it.copy()], [outcome, copy]);
+  });
+}

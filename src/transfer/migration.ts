@@ -12,7 +12,7 @@ import { changeOf, type Plan } from './comparison.js';
 import { DestinationWatch } from './destination-watch.js';
 import { defaultStateKey, isLoop } from './endpoint-checks.js';
 import { Inspector, type MigrationContext } from './inspector.js';
-import { isLeased, LeaseCopies } from './lease-copies.js';
+import { isLeased } from './lease-copies.js';
 import {
   assertMayWriteKeys,
   assertTransition,
@@ -51,8 +51,6 @@ export class Migration {
   private isRepairing = false;
   /** Of the current pass of `run`, from its inspection on. */
   private watch: DestinationWatch | undefined;
-  /** Of the current pass of `once`. While `run` follows, the source's events delete expired keys. */
-  private leases: LeaseCopies | undefined;
   private collisionsInARow = 0;
 
   constructor(given: MigrationOptions) {
@@ -64,6 +62,7 @@ export class Migration {
     this.mirror = new Mirror(options, {
       commit: (set, pack) => this.commit(set, pack),
       mergesRevisions: true,
+      restoresExpired: false,
       isExcluded: (key) => store.isState(key),
     });
     this.context = { ...options, store, mirror: this.mirror, anchors: new Anchors(options) };
@@ -76,13 +75,12 @@ export class Migration {
 
   /** Copies and verifies the source's current revision. */
   once(): Promise<void> {
+    this.mirror.leases.renews = false;
     return this.repeat(async (stored) => {
-      const leases = new LeaseCopies(this.context);
-      this.leases = leases;
       const isProven = await this.prove(stored);
       const inspection = await this.inspect(stored, (await this.mirror.sourceHead()).revision);
       await this.synchronize(stored, inspection, isProven);
-      await this.verify(inspection, leases);
+      await this.verify(inspection);
       return true;
     });
   }
@@ -130,10 +128,7 @@ export class Migration {
       await context.store.commit({ ...set, changes }, pack);
     } catch (error) {
       if (error instanceof Collision) this.collide(set);
-      const isLeaseError = hasReason(error, 'leaseNotFound');
-      const remaining = isLeaseError ? await this.leases?.withoutExpired(changes) : undefined;
-      if (remaining === undefined) throw error;
-      return this.commit({ ...set, changes: remaining }, pack);
+      throw error;
     }
     this.collisionsInARow = 0;
     this.watch?.noteWrite(changes, context.store.checkpoint.modRevision);
@@ -216,12 +211,12 @@ export class Migration {
 
   /** The destination is watched from the inspection on, so that no change escapes during `prepare`. */
   private async follow(
-    { plan, sample }: Inspection,
+    inspection: Inspection,
     consume: () => Promise<void>,
     prepare: () => Promise<void>,
   ): Promise<void> {
-    const watch = new DestinationWatch(this.context, plan);
-    const supervisor = new Supervisor(this.context, watch, sample?.mark);
+    const watch = new DestinationWatch(this.context, inspection);
+    const supervisor = new Supervisor(this.context, watch, inspection.sample?.mark);
     this.watch = watch;
     try {
       await prepare();
@@ -323,11 +318,10 @@ export class Migration {
 
   private async copy({ plan, revision }: Inspection): Promise<void> {
     const { prefix, store, report, warn } = this.context;
-    const { writer } = this.mirror;
+    const { writer, leases } = this.mirror;
     const done = { written: 0, deleted: 0 };
     this.enter({ kind: 'copying' });
-    const { leases } = this;
-    if (!plan.isEmpty || (leases !== undefined && plan.leased > 0)) {
+    if (!plan.isEmpty) {
       const pairs = this.inspector.pairs(revision, 0, plan);
       const plannedAt = store.checkpoint.loadedAt;
       for await (const change of plannedChanges(pairs, { plan, plannedAt, leases })) {
@@ -340,16 +334,12 @@ export class Migration {
       }
     }
     await writer.flush();
-    const { sourceKeys, leased } = plan;
+    const { sourceKeys } = plan;
     report(
       `synchronized ${sourceKeys} keys at source revision ${revision} (${done.written} written, ${done.deleted} deleted)`,
     );
     if (sourceKeys === 0) warn(`the source has no keys under ${quoteKey(prefix)}`);
     this.warnOfExtra(plan);
-    if (leased > 0 && leases === undefined)
-      warn(
-        `${leased} keys have a lease at the source; their copies expire only while migrate runs, so end with a --once run, which copies the TTLs`,
-      );
   }
 
   private warnOfExtra({ extra, deletesExtra }: Plan): void {
@@ -358,16 +348,18 @@ export class Migration {
     warn(`kept ${extra} destination keys that migrate did not write; --delete-extra deletes them`);
   }
 
-  private async verify({ plan, revision }: Inspection, leases: LeaseCopies): Promise<void> {
+  private async verify({ plan, revision }: Inspection): Promise<void> {
     const { store, deletesExtra, report } = this.context;
+    const { leases } = this.mirror;
     this.enter({ kind: 'verifying' });
     let expired = 0;
     for await (const pair of this.inspector.pairs(revision, 0, plan)) {
-      if (isLeased(pair)) {
-        const state = await leases.stateOf(pair);
-        if (state === 'expired') expired++;
-        if (state !== 'different') continue;
-      } else if (changeOf(pair, deletesExtra) === undefined) continue;
+      if (changeOf(pair, deletesExtra) === undefined) continue;
+      if (isLeased(pair) && (await leases.hasExpired(pair))) {
+        expired++;
+        continue;
+      }
+      if (isLeased(pair) && (await leases.isCurrent(pair))) continue;
       throw new TransferError(
         `verification failed: another client has changed ${quoteKey(pair.key)} at the destination`,
       );

@@ -7,6 +7,7 @@ import { EventType, type KeyValue } from '../wire/gen/mvccpb.js';
 import { prefixRange } from '../client/calls/keys.js';
 import { BatchWriter, type Change, type ChangeSet, type Commit, sizeOf } from './batch-writer.js';
 import { scanKeys } from './key-scan.js';
+import { LeaseCopies } from './lease-copies.js';
 import { discontinuityOf, mayBeForced, type RaftMark, sampleRaft } from './raft-mark.js';
 import { hasReason } from '../client/calls/etcd-error.js';
 import type { Remote } from './remote.js';
@@ -26,6 +27,8 @@ interface Policy {
   readonly commit: Commit;
   /** Whether consecutive source revisions may share a transaction. */
   readonly mergesRevisions: boolean;
+  /** Whether to copy keys again whose leases have ended only at the destination. */
+  readonly restoresExpired: boolean;
   isExcluded(key: string): boolean;
 }
 
@@ -38,9 +41,12 @@ export class Mirror {
   /** While following: the source revision that the destination has reached. */
   revision = 0;
   readonly writer: BatchWriter;
+  readonly leases: LeaseCopies;
   private readonly options: MirrorOptions;
   private readonly policy: Policy;
   private watch: ResponseWatch | undefined;
+  /** While following: starts to write without waiting for an event. */
+  private startWriting: (() => void) | undefined;
   /** For `make-mirror`: the source's Raft state at the last check. */
   private mark: RaftMark | undefined;
 
@@ -49,10 +55,14 @@ export class Mirror {
     this.policy = policy ?? {
       commit: ({ changes }, pack) => options.destination.txn({ success: pack(changes) }),
       mergesRevisions: false,
+      restoresExpired: true,
       isExcluded: () => false,
     };
+    this.leases = new LeaseCopies(options);
     this.writer = new BatchWriter(async (set, pack) => {
-      await this.policy.commit(set, pack);
+      await this.leases.write(set.changes, (changes) =>
+        this.policy.commit({ ...set, changes }, pack),
+      );
       this.written += set.changes.filter(({ key }) => !this.policy.isExcluded(key)).length;
       this.revision = set.revision ?? this.revision;
     }, options.operationsMax);
@@ -82,12 +92,22 @@ export class Mirror {
   async copyAll(): Promise<number> {
     await this.checkSource();
     await this.checkPrefixKey();
-    const { revision } = await this.sourceHead();
-    for await (const { key, value } of this.sourceKeys(revision)) {
-      await this.writer.add({ changes: [{ key, value }] });
-    }
-    await this.writer.flush();
+    return this.copy(() => true);
+  }
+
+  /**
+   * For a start after `revision`, which it returns. The leased keys that no later event writes need
+   * a lease that this process renews.
+   */
+  async copyLeased(revision: number): Promise<number> {
+    await this.copy(({ lease, modRevision }) => lease !== 0n && modRevision <= revision);
     return revision;
+  }
+
+  /** Call every `RENEW_EACH_MS`, from the first copy on. */
+  async renewLeases(): Promise<void> {
+    await this.leases.renew();
+    if (this.leases.outlived.size > 0) this.startWriting?.();
   }
 
   /** Reads the current revision, so that deleting the key lets the next run pass its history. */
@@ -148,6 +168,17 @@ export class Mirror {
     this.watch?.cancel();
   }
 
+  /** Copies keys from the source's current revision, and returns it. */
+  private async copy(isWanted: (kv: KeyValue) => boolean): Promise<number> {
+    const { revision } = await this.sourceHead();
+    for await (const kv of this.sourceKeys(revision)) {
+      if (!isWanted(kv)) continue;
+      await this.writer.add({ changes: [{ key: kv.key, value: kv.value, sourceLease: kv.lease }] });
+    }
+    await this.writer.flush();
+    return revision;
+  }
+
   /** Without a readable Raft status at any time, only the watch's own check for a restore remains. */
   private async checkSource(): Promise<void> {
     const { mark, options } = this;
@@ -180,8 +211,14 @@ export class Mirror {
       do {
         queuedBytes = 0;
         await this.write(queue.splice(0));
+        await this.restoreExpired();
       } while (queue.length > 0);
       writing = undefined;
+    };
+    this.startWriting = () => {
+      if (writing !== undefined) return;
+      writing = drain();
+      writing.catch(() => watch.cancel());
     };
     try {
       for await (const response of watch) {
@@ -191,12 +228,11 @@ export class Mirror {
           queue.push(set);
           queuedBytes += sizeOf(set.changes);
         }
-        if (writing === undefined) {
-          writing = drain();
-          writing.catch(() => watch.cancel());
-        } else if (queuedBytes > QUEUED_BYTES_MAX) await writing;
+        if (writing === undefined) this.startWriting();
+        else if (queuedBytes > QUEUED_BYTES_MAX) await writing;
       }
     } finally {
+      this.startWriting = undefined;
       await writing;
     }
   }
@@ -210,6 +246,14 @@ export class Mirror {
     this.revision = Math.max(this.revision, sets.at(-1)?.revision ?? 0);
   }
 
+  private async restoreExpired(): Promise<void> {
+    const { outlived } = this.leases;
+    if (outlived.size === 0) return;
+    const leases = new Set(outlived);
+    outlived.clear();
+    if (this.policy.restoresExpired) await this.copy(({ lease }) => leases.has(lease));
+  }
+
   private changeSetsOf({ events, header, canceled }: WatchResponse): ChangeSet[] {
     if (canceled) return [];
     if (events.length === 0) return [{ changes: [], revision: header?.revision }];
@@ -221,6 +265,7 @@ export class Mirror {
       changes.set(key, {
         key,
         value: type === EventType.delete ? undefined : kv.value,
+        sourceLease: kv.lease,
         origin: kv,
       });
       revisions.set(kv.modRevision, changes);

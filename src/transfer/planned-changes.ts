@@ -9,8 +9,7 @@ export interface PlannedCopy {
   readonly plan: Plan;
   /** The destination revision that the plan was made for. */
   readonly plannedAt: number;
-  /** Absent: the copies get no leases. */
-  readonly leases: LeaseCopies | undefined;
+  readonly leases: LeaseCopies;
 }
 
 /** Leased keys wait up to these limits, so that their leases are granted concurrently. */
@@ -28,7 +27,7 @@ export async function* plannedChanges(
     const change = changeOf(pair, plan.deletesExtra);
     if (change !== undefined && change.value === undefined) deletions++;
     if (deletions > plan.deleted || isConflict(pair, plannedAt)) yield 'unplanned';
-    else if (leases !== undefined && isLeased(pair)) {
+    else if (isLeased(pair)) {
       waiting.push(pair);
       waitingBytes += sizeOf([pair.original]);
       if (waiting.length < WAITING_KEYS_MAX && waitingBytes < WAITING_BYTES_MAX) continue;
@@ -36,12 +35,15 @@ export async function* plannedChanges(
       yield* await leasedChanges(waiting.splice(0), leases);
     } else if (change !== undefined) yield conditional(change, pair);
   }
-  if (leases !== undefined) yield* await leasedChanges(waiting, leases);
+  yield* await leasedChanges(waiting, leases);
 }
 
 async function leasedChanges(pairs: readonly LeasedPair[], leases: LeaseCopies): Promise<Change[]> {
-  const changes = await Promise.all(pairs.map((pair) => leases.changeOf(pair)));
-  return changes.flatMap((change, index) => (change ? conditional(change, pairs[index]) : []));
+  const areCurrent = await Promise.all(pairs.map((pair) => leases.isCurrent(pair)));
+  return pairs.flatMap((pair, index) => {
+    const change = areCurrent[index] ? undefined : changeOf(pair, false);
+    return change === undefined ? [] : conditional(change, pair);
+  });
 }
 
 function conditional(change: Change, { copy }: Pair): Change {

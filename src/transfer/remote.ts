@@ -52,6 +52,10 @@ export class Remote {
     );
   };
 
+  nowMs(): number {
+    return this.options.nowMs();
+  }
+
   sleep(durationMs: number): Promise<void> {
     return this.options.sleep(durationMs);
   }
@@ -59,6 +63,17 @@ export class Remote {
   /** The transaction may be applied more than once, unless its comparisons prevent that. */
   txn(request: Partial<TxnRequest>): Promise<TxnResponse> {
     return this.retry((limit) => this.client.rpc.kv.txn(request, limit));
+  }
+
+  /** Returns undefined after a temporary failure. */
+  async tryOnce<T>(attempt: (limit: RequestOptions) => Promise<T>): Promise<T | undefined> {
+    try {
+      return await attempt({ timeoutMs: this.options.timeoutMs });
+    } catch (error) {
+      if (error instanceof EtcdError && isRetryable(error)) return undefined;
+      this.lastError = error;
+      throw error;
+    }
   }
 
   async retry<T>(attempt: (limit: RequestOptions) => Promise<T>): Promise<T> {

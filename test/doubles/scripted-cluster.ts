@@ -72,6 +72,7 @@ export class ScriptedCluster {
   status = { raftTerm: 2, raftIndex: 200, raftAppliedIndex: 200 };
   members = [1n, 2n, 3n].map((id) => ({ id, isLearner: false }));
   leases = new Map();
+  nowMs = 0;
   compactRevision = 2;
   /** Whether the response to a transaction arrives after its watch events. */
   respondsLate = false;
@@ -90,12 +91,12 @@ export class ScriptedCluster {
         .sort((a, b) => (a.key < b.key ? -1 : 1));
       return { kvs: all.slice(0, limit), count: all.length, more: all.length > limit };
     },
-    txn: ({ compare, success }) => {
+    txn: ({ compare = [], success }) => {
       const holds = ({ key, result, modRevision }) => {
         const actual = this.kvs.find((it) => it.key === key)?.modRevision ?? 0;
         return result === CompareResult.less ? actual < modRevision : actual === modRevision;
       };
-      const kvs = this.kvs.filter((it) => it.key === compare[0].key);
+      const kvs = this.kvs.filter((it) => it.key === compare[0]?.key);
       if (!compare.every(holds))
         return { succeeded: false, responses: [{ responseRange: { kvs } }] };
       if (success.some(({ requestPut: put }) => put?.lease && !this.leases.has(put.lease)))
@@ -110,7 +111,16 @@ export class ScriptedCluster {
     status: () => this.status,
     memberList: () => ({ members: this.members }),
     leaseLeases: () => ({ leases: [...this.leases.keys()].map((id) => ({ id })) }),
-    leaseTimeToLive: ({ id }) => this.leases.get(id) ?? { ttl: -1, grantedTtl: 0n },
+    leaseTimeToLive: ({ id }) => ({
+      ...(this.leases.get(id) ?? { ttl: -1, grantedTtl: 0n }),
+      keys: this.kvs.filter(({ lease }) => lease === id).map(({ key }) => key),
+    }),
+    leaseKeepAlive: ({ id }) => {
+      const lease = this.leases.get(id);
+      if (lease === undefined) throw errorOf('leaseNotFound');
+      lease.ttl = Number(lease.grantedTtl);
+      return lease;
+    },
     leaseGrant: ({ ttl, id = this.nextLease++ }) => {
       if (this.leases.has(id)) throw errorOf('leaseExist');
       this.leases.set(id, { ttl, grantedTtl: BigInt(ttl) });
@@ -133,6 +143,15 @@ export class ScriptedCluster {
     this.leases.delete(id);
     const keys = this.kvs.filter(({ lease }) => lease === id);
     if (keys.length > 0) this.commit(keys.map(({ key }) => [key]));
+  }
+
+  /** Advances the clock, and ends the leases whose TTL has passed. */
+  pass(seconds) {
+    this.nowMs += seconds * 1000;
+    for (const [id, lease] of this.leases) {
+      lease.ttl -= seconds;
+      if (lease.ttl < 0) this.expire(id);
+    }
   }
 
   /** Returns to the keys of the previous revision. */
@@ -175,13 +194,16 @@ export class ScriptedCluster {
     };
     const service = Object.fromEntries(Object.keys(this.methods).map((name) => [name, call(name)]));
     const rpc = { kv: service, lease: service, maintenance: service, cluster: service };
-    const options = { timeoutMs: 1, retryMs: 0, nowMs: () => 0, sleep: settle, warn() {} };
+    const options = { timeoutMs: 1, retryMs: 0, nowMs: () => this.nowMs, sleep: settle, warn() {} };
     const watchResponses = (request) => {
       const watch = new ScriptedWatch(this, request);
       this.watches.push(watch);
       watch.offer(this.events);
       return watch;
     };
-    return new Remote('cluster', { rpc, watchResponses }, options);
+    async function* keepAliveResponses(id) {
+      yield service.leaseKeepAlive({ id });
+    }
+    return new Remote('cluster', { rpc, watchResponses, keepAliveResponses }, options);
   }
 }

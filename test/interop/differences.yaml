@@ -174,10 +174,10 @@ C9:
   ours: accepted, or an error that says what to type
   reason: Guides use these forms
 C10:
-  request: '`make-mirror` after a temporary error'
-  theirs: exits
-  ours: retries
-  reason: An election should not stop a mirror
+  request: '`make-mirror` after a temporary error, and with leased keys'
+  theirs: exits; their copies are permanent
+  ours: retries; their copies have leases
+  reason: An election should not stop a mirror, and a copied lock must expire
 C11:
   request: a failed connection, a timeout, a mistyped flag or variable, `auth enable` without a root user, an empty `--lease`, an unsupported `-w`
   theirs: the error, if any; for a connection, also the client library's log

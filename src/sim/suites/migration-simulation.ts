@@ -4,7 +4,8 @@
 // - after another client deletes copies, migrate restores them, and reports no lag of 0 before that;
 // - after another client writes to a copy, even while the source changes that key, migrate keeps
 //   that value and stops until --resync;
-// - the copy that --once makes of a leased key expires with its original;
+// - a copy has a lease if its original has one, and that of --once expires with its original;
+// - leased copies live while migrate follows, expire without it or the source, and then come back;
 // - after the source loses history, migrate keeps every value that only the destination still has,
 //   a refusal writes nothing, and --resync with the reported number of deletions converges.
 //
@@ -34,6 +35,10 @@ const ROUNDS = 3;
 const EXTRA_KEY = 'b/extra';
 const CHURN_KEYS = 6;
 const CONVERGENCE_MS = 30_000;
+/** Longer than a seed runs. */
+const LONG_TTL_SECONDS = 3600;
+/** How long a copy may outlive its TTL: the margin, and the destination's check for expired leases. */
+const EXPIRY_DELAY_MS = 5000;
 
 export async function simulateMigration({
   seed,
@@ -85,6 +90,7 @@ class MigrationSimulation {
       await this.converge();
       if (prng.chance(1, 2)) await this.damageCopy();
       if (prng.chance(1, 3)) await this.failOver();
+      if (prng.chance(1, 4)) await this.holdLock();
       if (cluster.leasesAtSource && prng.chance(1, 3)) await this.replaceAllKeys();
     }
     this.stop();
@@ -101,6 +107,38 @@ class MigrationSimulation {
     await this.waitFor('has made a leased key permanent', async () => {
       return (await destination.range({ key: 'b/leased' })).count === 0;
     });
+  }
+
+  private async holdLock(): Promise<void> {
+    const { cluster, prng, source, destination } = this;
+    const ttl = prng.between(4, 8);
+    const { id } = await source.retry((limit) => source.client.grantLease(ttl, limit));
+    let isHeld = true;
+    cluster.spawn(async () => {
+      for (; isHeld; await cluster.sleep(500))
+        await source.retry(async () => {
+          for await (const _ of source.client.keepAliveResponses(id)) break;
+        });
+    });
+    await source.retry((limit) => source.client.kv.put('a/lock', '', { ...limit, lease: id }));
+    await this.converge();
+    const copied = async (): Promise<number | undefined> =>
+      (await destination.range({ key: 'b/lock' })).kvs[0]?.createRevision;
+    const [first, outageMs] = [await copied(), ttl * 1000 + EXPIRY_DELAY_MS];
+    await source.retry((limit) => source.client.kv.put('a/token', '', { ...limit, ttlSeconds: 2 }));
+    await cluster.sleep(outageMs);
+    if ((await copied()) !== first) violation('migrate let the copy of a held lock expire');
+    this.faults++;
+    if (prng.chance(1, 2)) this.stop();
+    else for (const it of cluster.membersOf('source')) cluster.inject(it, 'frozen', outageMs);
+    await cluster.sleep(outageMs);
+    if ((await copied()) !== undefined) violation('migrate kept a lock without its source');
+    await this.write(prng.between(1, 4));
+    if (prng.chance(1, 2)) await this.compact();
+    await this.converge();
+    isHeld = false;
+    await this.waitFor('has kept a released lock', async () => (await copied()) === undefined);
+    await this.converge();
   }
 
   private async ordinaryFaults(count: number): Promise<void> {
@@ -333,9 +371,12 @@ class MigrationSimulation {
     for (let i = 0; i < count; i++) {
       const value = `v${++this.writes}`;
       const churn = `a/churn${prng.below(CHURN_KEYS)}`;
+      const lease = prng.chance(1, 8)
+        ? await source.retry((limit) => source.client.grantLease(LONG_TTL_SECONDS, limit))
+        : undefined;
       const choices = [
-        put(`a/${value}`, value),
-        put(churn, value),
+        put(`a/${value}`, value, { lease }),
+        put(churn, value, { lease }),
         del(churn),
         put('other', value),
       ];
@@ -368,6 +409,9 @@ class MigrationSimulation {
     const { kvs } = await remote.range({ ...prefixRange(prefix), revision });
     return kvs
       .filter(({ key }) => key !== EXTRA_KEY)
-      .map(({ key, value }) => `${key.slice(prefix.length)}=${fromUtf8(value)}`);
+      .map(
+        ({ key, value, lease }) =>
+          `${key.slice(prefix.length)}=${fromUtf8(value)}${lease ? ' (leased)' : ''}`,
+      );
   }
 }

@@ -8,6 +8,7 @@ import { badArguments, ExitCode, Failure, onlyOperand } from '../../../command/f
 import { bytesOf } from '../../../command/go-text.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
+import { RENEW_EACH_MS } from '../../../../transfer/lease-copies.js';
 import { Migration } from '../../../../transfer/migration.js';
 import { Mirror, type MirrorOptions } from '../../../../transfer/mirror.js';
 import { Refusal } from '../../../../transfer/refusal.js';
@@ -22,8 +23,10 @@ export async function makeMirror(call: Invocation): Promise<void> {
   const mirror = new Mirror(await connectBoth(call));
   setInterval(() => call.say(String(mirror.written)), COUNT_EACH_MS).unref();
   const revision = call.flags.integer('rev');
+  const follow = async (): Promise<never> =>
+    mirror.follow(await (revision > 1 ? mirror.copyLeased(revision - 1) : mirror.copyAll()));
   try {
-    await mirror.follow(revision > 1 ? revision - 1 : await mirror.copyAll());
+    await Promise.race([follow(), repeat(RENEW_EACH_MS, () => mirror.renewLeases())]);
   } catch (error) {
     throw error instanceof TransferError ? new Failure(ExitCode.error, error.message) : error;
   }
@@ -46,7 +49,12 @@ export async function migrate(call: Invocation): Promise<void> {
   });
   try {
     const work = flags.boolean('once') ? migration.once() : migration.run();
-    await Promise.race([work, reportProgress(call, migration, intervalMs), poll(migration)]);
+    await Promise.race([
+      work,
+      reportProgress(call, migration, intervalMs),
+      repeat(POLL_EACH_MS, () => migration.poll()),
+      repeat(RENEW_EACH_MS, () => migration.mirror.renewLeases()),
+    ]);
   } catch (error) {
     if (error instanceof Refusal) throw new Failure(ExitCode.error, await refusalText(call, error));
     if (error instanceof InvalidTransfer) throw badArguments(error.message);
@@ -61,10 +69,10 @@ export async function migrate(call: Invocation): Promise<void> {
   }
 }
 
-async function poll(migration: Migration): Promise<never> {
+async function repeat(pauseMs: number, work: () => Promise<void>): Promise<never> {
   for (;;) {
-    await sleep(POLL_EACH_MS);
-    await migration.poll();
+    await sleep(pauseMs);
+    await work();
   }
 }
 
