@@ -128,6 +128,7 @@ export class DestinationWatch {
 
   /** Whether the event deletes a copy whose original the source has deleted or rewritten since. */
   private async isObsoleteDeletion({ key, version }: KeyValue): Promise<boolean> {
+    // Beyond the limit, `conditional` would not recognize another client's key in its place.
     if (version !== 0 || this.extraKeys.size >= EXTRA_KEYS_MAX) return false;
     const { source, prefix, destinationPrefix } = this.context;
     const original = prefix + key.slice(destinationPrefix.length);

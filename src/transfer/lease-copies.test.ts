@@ -111,6 +111,24 @@ test('a failed write is not repeated while its leases exist', async () => {
   }
 });
 
+test('only the put whose lease has ended is replaced, and only after leaseNotFound', async () => {
+  const it = start();
+  it.source.leases.set(6n, { ttl: 50, grantedTtl: 100n });
+  await it.put('ended');
+  await it.put('live', 6n);
+  it.destination.expire(NEW);
+  it.destination.leases.get(8n).ttl = 0;
+  const changes = [SOURCE, 6n, 0n].map((sourceLease) => ({ value: 'v', sourceLease }));
+  const sent = [];
+  const sendAfter = (reason) => async (all) => {
+    sent.push(all.map(({ value, lease }) => `${value}:${lease}`).join(' '));
+    if (all[0].value !== undefined) throw errorOf(reason);
+  };
+  await assert.rejects(it.leases.write(changes, sendAfter('noSpace')), { reason: 'noSpace' });
+  await it.leases.write(changes, sendAfter('leaseNotFound'));
+  assert.deepEqual(sent.slice(1), ['v:7 v:8 v:undefined', 'undefined:undefined v:8 v:undefined']);
+});
+
 test('a TTL that its owner does not renew is not extended', async () => {
   const it = start(50);
   await it.put();
@@ -132,6 +150,29 @@ test('a copy lives while its owner renews the original, and expires without the 
   await it.pass(1, true);
   await it.put();
   assert.deepEqual([it.copies(), [...it.leases.outlived]], ['k:8', [SOURCE]]);
+});
+
+test('a renewal of the original is copied once, when it has used up half of the margin', async () => {
+  const it = start(20);
+  await it.put();
+  const renewedAt = [];
+  it.destination.onRequest = (method) =>
+    void (method === 'leaseKeepAlive' && renewedAt.push(it.source.nowMs / 1000));
+  it.source.leases.get(SOURCE).ttl++;
+  await it.pass(1);
+  it.source.leases.get(SOURCE).ttl++;
+  await it.pass(20);
+  assert.deepEqual(renewedAt, [5]);
+});
+
+test('a lease that has ended only at the destination is reported once', async () => {
+  const it = start(5);
+  await it.put();
+  it.destination.expire(NEW);
+  await it.pass(1, true);
+  assert.equal(it.leases.outlived.delete(SOURCE), true);
+  await it.pass(10, true);
+  assert.equal(it.leases.outlived.size, 0);
 });
 
 test('a lease is not renewed for --once', async () => {

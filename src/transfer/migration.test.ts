@@ -666,6 +666,17 @@ test('copies that expire while their originals live are copied again', async () 
   assert.doesNotMatch(it.messages.join(), /another client/);
 });
 
+test("a client's key in place of a copy that expired before its original is kept", async () => {
+  const it = startLeased();
+  const { migration, state } = await it.run();
+  it.destination.watches.length = 0;
+  it.destination.expire(it.leaseOf('a'));
+  it.foreign('a=x');
+  it.source.nowMs += 60_000;
+  await migration.mirror.renewLeases();
+  assert.deepEqual([await state(), it.copy()], ['following', 'a=x b=1 d=1']);
+});
+
 /** The copies `a` and `c` expire before the events arrive that delete `a` and rewrite `c`. */
 async function expireAhead(meanwhile) {
   const it = startLeased();

@@ -111,9 +111,9 @@ export class ScriptedCluster {
     status: () => this.status,
     memberList: () => ({ members: this.members }),
     leaseLeases: () => ({ leases: [...this.leases.keys()].map((id) => ({ id })) }),
-    leaseTimeToLive: ({ id }) => ({
+    leaseTimeToLive: ({ id, keys }) => ({
       ...(this.leases.get(id) ?? { ttl: -1, grantedTtl: 0n }),
-      keys: this.kvs.filter(({ lease }) => lease === id).map(({ key }) => key),
+      keys: this.kvs.filter(({ lease }) => keys && lease === id).map(({ key }) => key),
     }),
     leaseKeepAlive: ({ id }) => {
       const lease = this.leases.get(id);

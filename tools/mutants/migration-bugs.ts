@@ -55,4 +55,17 @@ export const MIGRATION_BUGS: readonly Bug[] = [
     ],
     says: /^migrate (reverted|has not stopped)/,
   },
+  {
+    name: 'migration: a watch event is copied without its lease',
+    mistake: "the source's deletion is assumed to arrive for every key that expires",
+    simulation: 'migration',
+    edits: [
+      {
+        file: 'src/transfer/mirror.ts',
+        find: 'sourceLease: kv.lease,\n        origin',
+        replace: 'origin',
+      },
+    ],
+    says: /^migrate reports lag 0/,
+  },
 ];
