@@ -14,7 +14,6 @@ import type { LeaseTimeToLiveResponse } from '../wire/gen/etcdserverpb.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import type { Change } from './batch-writer.js';
 import type { Pair } from './comparison.js';
-import type { MirrorOptions } from './mirror.js';
 import type { Remote } from './remote.js';
 
 export interface LeasedPair extends Pair {
@@ -60,7 +59,7 @@ export class LeaseCopies {
   /** The IDs of `copies`. */
   private readonly assigned = new Set<bigint>();
 
-  constructor({ source, destination }: Pick<MirrorOptions, 'source' | 'destination'>) {
+  constructor({ source, destination }: Record<'source' | 'destination', Remote>) {
     this.source = source;
     this.destination = destination;
   }
