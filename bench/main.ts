@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 const SUITES: Readonly<Record<string, string>> = {
   record: 'every published comparison with Go etcd',
+  wide: 'each feature through each interface, beside a peer',
   main: 'reads and writes of one member (the default)',
   cluster: 'three members',
   faults: 'one failed process, machine, disk or link',
@@ -27,15 +28,12 @@ const SUITES: Readonly<Record<string, string>> = {
   'access-file': 'etcdctl auth apply for 1,000 users',
   counters: 'increments of one key',
   backup: 'continuous backup',
-  audit: 'the cost of the audit log',
-  traffic: 'the cost of traffic accounting',
   'traffic-cost': 'the cost that etcdctl top estimates, against CPU time',
   'small-host': 'a low memory limit, and logins beside busy programs',
   soak: 'real clients on long-lived connections, for half an hour',
   du: 'key usage scans',
   console: 'the web console on a large database',
   client: 'the client library beside the last release and etcd3',
-  gateway: 'the JSON gateway',
 };
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
