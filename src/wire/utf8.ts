@@ -5,6 +5,8 @@
 // U+FFFD, and counted so. Byte order marks are characters like others.
 // Source: RFC 3629; Go's unicode/utf8.
 
+import { characterBytes } from '../base/quote.js';
+
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const encoder = new TextEncoder();
 
@@ -32,19 +34,9 @@ export function utf8Kind(
   while (at < end && (bytes[at] as number) < 0x80) at++;
   if (at === end) return 'ascii';
   while (at < end) {
-    const first = bytes[at++] as number;
-    if (first < 0x80) continue;
-    if (first < 0xc2 || first > 0xf4) return 'invalid';
-    const more = first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
-    if (more > end - at) return 'invalid';
-    const second = bytes[at] as number;
-    // The second byte's range rules out overlong forms, surrogates and values beyond U+10FFFF.
-    const low = first === 0xe0 ? 0xa0 : first === 0xf0 ? 0x90 : 0x80;
-    const high = first === 0xed ? 0x9f : first === 0xf4 ? 0x8f : 0xbf;
-    if (second < low || second > high) return 'invalid';
-    for (let i = 1; i < more; i++)
-      if (((bytes[at + i] as number) & 0xc0) !== 0x80) return 'invalid';
-    at += more;
+    const sizeBytes = characterBytes(bytes, at, end);
+    if (sizeBytes === 0) return 'invalid';
+    at += sizeBytes;
   }
   return 'utf8';
 }

@@ -29,6 +29,7 @@ const NAMED_ESCAPES: Readonly<Record<string, string>> = {
 
 /** Plain text as it is, and anything that a terminal would hide or act on as a quoted string. */
 export function plainOrQuoted(bytes: Uint8Array): string {
+  if (!isUtf8(bytes)) return quoteBytes(bytes);
   const text = utf8.decode(bytes);
   return /^"|\ufffd/.test(text) || hasUnprintable(text) ? quoteBytes(bytes) : text;
 }

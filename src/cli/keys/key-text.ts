@@ -1,5 +1,6 @@
 // Output rules of the etcd-ts commands that print lines of text or JSON.
 
+import { hexText } from '../../base/quote.js';
 import { ExitCode, Failure } from '../command/failure.js';
 import type { FlagValues } from '../command/flag-set.js';
 import { plainOrQuoted } from '../command/go-text.js';
@@ -17,7 +18,5 @@ export function requireFormat(flags: FlagValues, formats: readonly string[]): vo
 
 /** One line of text: bytes that are not plain text are quoted as in Go. */
 export function textOf(call: KeyCall, bytes: Uint8Array): string {
-  const buffer = Buffer.from(bytes);
-  if (call.flags.boolean('hex')) return buffer.toString('hex').replace(/../g, '\\x$&');
-  return plainOrQuoted(buffer);
+  return call.flags.boolean('hex') ? hexText(bytes) : plainOrQuoted(bytes);
 }
