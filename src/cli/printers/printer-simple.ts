@@ -1,6 +1,7 @@
 // The format `simple`: what people read and shell scripts cut apart.
 
-import { fromLatin1 } from '../../base/bytes.js';
+import { EMPTY_BYTES, fromLatin1 } from '../../base/bytes.js';
+import { hexText } from '../../base/quote.js';
 import { prefixEnd } from '../../client/calls/keys.js';
 import type { KeyValue } from '../../wire/gen/mvccpb.js';
 import type { Permission } from '../../wire/gen/authpb.js';
@@ -14,15 +15,12 @@ import type { Printer, PrintOptions, Results } from './results.js';
 import { tenantLines } from './tenants.js';
 
 function printKeyValue(kv: KeyValue | undefined, valueOnly: boolean, options: PrintOptions): void {
-  const key = fromLatin1(kv?.key ?? '');
-  const value = kv?.value ?? new Uint8Array(0);
-  if (!valueOnly) options.out.line(options.hex ? hexOf(key) : key);
-  options.out.line(options.hex ? hexOf(value) : value);
-}
-
-/** `\x66\x6f\x6f` */
-function hexOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('hex').replace(/../g, '\\x$&');
+  const { out, hex } = options;
+  const key = kv?.key ?? '';
+  const value = kv?.value ?? EMPTY_BYTES;
+  if (!valueOnly && hex) out.line(hexText(fromLatin1(key)));
+  else if (!valueOnly) out.latin1Line(key);
+  out.line(hex ? hexText(value) : value);
 }
 
 /** Lease ids have 16 digits, whatever they are. */
