@@ -4,7 +4,7 @@
 // Programs depend on the quirks: answers about leases carry the header's fields among their own,
 // events have capital names, and with --hex only the ids of members become texts.
 
-import { fromLatin1 } from '../../base/bytes.js';
+import { encodeBase64 } from '../../base/base64.js';
 import { printableJson } from '../../base/unprintable.js';
 import type { FieldDescription, MessageDescription } from '../../wire/description.js';
 import {
@@ -41,14 +41,18 @@ function writeLine(out: Output, json: Json): void {
   out.line();
 }
 
+function writeField(out: Output, separator: string, name: string, json: Json): void {
+  out.write(`${separator}"${name}":`);
+  write(out, json);
+}
+
 function object(fields: Fields): Json {
   return (out) => {
     let separator = '';
     out.write('{');
     for (const [name, value] of Object.entries(fields)) {
       if (value === undefined) continue;
-      out.write(`${separator}"${name}":`);
-      write(out, value);
+      writeField(out, separator, name, value);
       separator = ',';
     }
     out.write('}');
@@ -67,7 +71,11 @@ function list<Item>(items: readonly Item[], jsonOf: (item: Item) => Json): Json 
 }
 
 function base64(bytes: Uint8Array): string {
-  return `"${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')}"`;
+  return `"${encodeBase64(bytes, 'standard')}"`;
+}
+
+function keyJson(key: string): string {
+  return `"${btoa(key)}"`;
 }
 
 /** Answers about members print their ids as texts then. */
@@ -79,31 +87,50 @@ const WITH_HEX_IDS: ReadonlySet<MessageDescription> = new Set<MessageDescription
   MemberListResponseDescription,
 ]);
 
+/** HOT: bench wide, etcdctl/get-json. */
 function messageJson(description: MessageDescription, message: object, hexIds = false): Json {
-  return object(fieldsOf(description, message, hexIds));
+  return (out) => {
+    let separator = '';
+    let choice: string | undefined;
+    out.write('{');
+    for (const field of description.fields) {
+      choice = field.oneof ?? choice;
+      const json = field.oneof === undefined && propertyJson(description, field, message, hexIds);
+      if (!json) continue;
+      writeField(out, separator, field.name, json);
+      separator = ',';
+    }
+    // Go's struct for a choice has one field, with a capital and no other name.
+    if (choice !== undefined) {
+      const chosen = description.fields.filter(({ oneof }) => oneof !== undefined);
+      writeField(out, separator, capital(choice), object(fieldsOf(chosen, message, hexIds)));
+    }
+    out.write('}');
+  };
 }
 
-function fieldsOf(description: MessageDescription, message: object, hexIds: boolean): Fields {
-  // Whether a field is there is told by its name; those of a choice share the name of the choice.
-  const values = message as Readonly<Record<string, unknown>>;
-  const fields: Record<string, Json | undefined> = {};
-  const chosen: Record<string, Json | undefined> = {};
-  let choice: string | undefined;
-  for (const field of description.fields) {
-    const text = fieldJson(field, values[field.property], hexIds);
-    // Go's etcdctl has no tenants, so their users need not be printed raw.
-    const isOwn =
-      description === TenantInfoDescription && ['users', 'readers'].includes(field.name);
-    if (isOwn) fields[field.name] = text && printableJson(values[field.property]);
-    else if (field.oneof === undefined) fields[field.name] = text;
-    else {
-      choice = field.oneof;
-      chosen[field.name] = text;
-    }
-  }
-  // Go's struct for a choice has one field, with a capital and no other name.
-  if (choice !== undefined) fields[capital(choice)] = object(chosen);
-  return fields;
+function propertyJson(
+  description: MessageDescription,
+  field: FieldDescription,
+  message: object,
+  hexIds: boolean,
+): Json | undefined {
+  const value = propertyOf(message, field);
+  const json = fieldJson(field, value, hexIds);
+  // Go's etcdctl has no tenants, so their users need not be printed raw.
+  const isOwn = description === TenantInfoDescription && ['users', 'readers'].includes(field.name);
+  return isOwn ? json && printableJson(value) : json;
+}
+
+function fieldsOf(fields: readonly FieldDescription[], message: object, hexIds: boolean): Fields {
+  return Object.fromEntries(
+    fields.map((field) => [field.name, fieldJson(field, propertyOf(message, field), hexIds)]),
+  );
+}
+
+function propertyOf(message: object, { property }: FieldDescription): unknown {
+  // The description says that the message has this property.
+  return (message as Readonly<Record<string, unknown>>)[property];
 }
 
 function capital(name: string): string {
@@ -130,14 +157,14 @@ function valueJson(field: FieldDescription, value: unknown, hexIds: boolean): Js
   // The description says that such a field holds messages.
   if (message !== undefined) return messageJson(message, value as object, hexIds);
   if (value instanceof Uint8Array) return base64(value);
-  if (field.kind === 'key') return base64(fromLatin1(String(value)));
+  if (field.kind === 'key') return keyJson(String(value));
   if (field.type === 'string') return quotedForPages(String(value));
   if (hexIds && typeof value === 'bigint') return quotedForPages(value.toString(16));
   return String(value);
 }
 
 function headerFields(header: ResponseHeader | undefined): Fields {
-  return header === undefined ? {} : fieldsOf(ResponseHeaderDescription, header, false);
+  return header === undefined ? {} : fieldsOf(ResponseHeaderDescription.fields, header, false);
 }
 
 function endpoints<M extends object>(
@@ -193,7 +220,7 @@ export const jsonPrinter: Printer = {
         id: String(id),
         ttl: String(ttl),
         'granted-ttl': String(grantedTtl),
-        keys: orNull(keys, (key) => base64(fromLatin1(key))),
+        keys: orNull(keys, keyJson),
       }),
     ),
   leaseList: ({ response: { header, leases } }, { out }) =>
