@@ -19,7 +19,10 @@ export async function history(call: Invocation): Promise<void> {
   requireFormat(call.flags, ['simple', 'json', 'yaml']);
   const versionText = await versionFormatter(call);
   const client = await call.connect(undefined);
-  const read: ReadRange = (request) => client.rpc.kv.range(request, call.limit);
+  const read: ReadRange = (request) => {
+    call.out.flush();
+    return client.rpc.kv.range(request, call.limit);
+  };
   const isPrefix = call.flags.boolean('prefix');
   const range = isPrefix ? prefixRange(key) : { key, rangeEnd: '' };
   const { header, kvs } = await read({ ...range, keysOnly: true, limit: 1 });
@@ -28,11 +31,14 @@ export async function history(call: Invocation): Promise<void> {
   let replayed = 0;
   for (let start = 1; replayed < end; ) {
     const [known, base] = [replayed, start];
-    start = await replay(client, { ...range, start, end }, (kv) => {
-      // The read below has printed the puts of the compaction revision, but not its deletions.
-      if (kv.modRevision > (kv.version === 0 ? known : Math.max(known, base)))
-        call.say(versionText(kv));
-      replayed = Math.max(replayed, kv.modRevision);
+    start = await replay(client, { ...range, start, end }, (versions) => {
+      for (const kv of versions) {
+        // The read below has printed the puts of the compaction revision, but not its deletions.
+        if (kv.modRevision > (kv.version === 0 ? known : Math.max(known, base)))
+          call.out.line(versionText(kv));
+        replayed = Math.max(replayed, kv.modRevision);
+      }
+      call.out.flush();
     });
     if (start === 0 && replayed === 0 && base === 1) {
       const hint = isPrefix ? '' : '; for the keys that start with it, add --prefix';
@@ -42,7 +48,8 @@ export async function history(call: Invocation): Promise<void> {
     call.warn(`Warning: versions replaced or deleted before revision ${start} have been compacted`);
     const printed = Math.max(replayed, base);
     for await (const kv of scanKeys(read, { ...range, revision: start }))
-      if (kv.modRevision > printed) call.say(versionText(kv));
+      if (kv.modRevision > printed) call.out.line(versionText(kv));
+    call.out.flush();
     if (start >= end && !isPrefix && kvs.length > 0) return;
   }
 }
@@ -51,7 +58,7 @@ export async function history(call: Invocation): Promise<void> {
 async function replay(
   client: Client,
   { start, end, ...range }: KeyRange & { start: number; end: number },
-  print: (kv: KeyValue) => void,
+  print: (versions: readonly KeyValue[]) => void,
 ): Promise<number> {
   const watch = client.watchResponses({ ...range, startRevision: start });
   // The server ignores progress requests until the watch has caught up.
@@ -59,7 +66,7 @@ async function replay(
   try {
     for await (const { events, header, compactRevision, canceled } of watch) {
       if (compactRevision > 0) return compactRevision;
-      for (const { kv } of events) if (kv !== undefined) print(kv);
+      print(events.flatMap(({ kv }) => kv ?? []));
       if (!canceled && (events.at(-1)?.kv?.modRevision ?? header?.revision ?? 0) >= end) break;
     }
     return 0;
