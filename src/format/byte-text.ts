@@ -19,9 +19,9 @@ export function bytesOf(latin1: string): Uint8Array<ArrayBuffer> {
 
 export function latin1Of(bytes: Uint8Array): string {
   let text = '';
-  // An argument list may not be of any length.
+  // An argument list may not be of any length. Spreading would run an iterator.
   for (let i = 0; i < bytes.length; i += 32_768) {
-    text += String.fromCharCode(...bytes.subarray(i, i + 32_768));
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(i, i + 32_768));
   }
   return text;
 }

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parse } from 'yaml';
+import { byteStrings } from '../../test/harness/inputs/byte-strings.js';
 import { SEED } from '../../test/harness/run-settings.js';
 import { newKeyValue } from '../wire/gen/mvccpb.js';
 import { eventYaml, keyValueYaml, valueDiff, valueYaml } from './record-yaml.js';
@@ -121,4 +122,17 @@ test('a diff has three lines of context around each change', () => {
   const diff = valueDiff({ before, after }, OPTIONS);
   assert.equal(diff.replaceAll('\n', ','), '@@,-a,+A, b, c, d,@@, i, j, k,-l');
   assert.equal(valueDiff({ before, after: before }, OPTIONS), '');
+});
+
+test('a key of arbitrary bytes is shown like the same bytes as a value', () => {
+  const property = fc.property(byteStrings, fc.boolean(), (arbitrary, hex) => {
+    // The slash rules out the formats that only values have.
+    const value = Buffer.concat([Buffer.from('/'), arbitrary]);
+    const text = keyValueYaml(newKeyValue({ key: value.toString('latin1'), value, version: 1 }), {
+      hex,
+    });
+    const [key, shown] = text.slice('---\nkey:'.length).split('\nversion: 1\nvalue:');
+    assert.equal(key, shown);
+  });
+  fc.assert(property, { seed: SEED, numRuns: 500 });
 });

@@ -35,6 +35,9 @@ type Fields = Map<string, Tree>;
 /** kube-apiserver's prefix: the provider, its version, and the name of the key or KMS plugin. */
 const ENCRYPTED = /^k8s:enc:(?:(\w+:v\d+):([!-9;-~]+):)?/;
 const ENCRYPTED_PREFIX_BYTES_MAX = 256;
+/** This byte rules out most values before their start is converted to text. */
+const ENCRYPTED_COLON_AT = 'k8s'.length;
+const COLON = 0x3a;
 
 export function keyValueYaml(kv: KeyValue, options: YamlOptions): string {
   return documentOf(fieldsOf(kv, options));
@@ -81,14 +84,10 @@ function noteOf({ encrypted }: DecodedValue): string {
 }
 
 function fieldsOf(kv: KeyValue, options: YamlOptions): Fields {
-  const fields: Fields = new Map([['key', scalarOf(bytesOf(kv.key), options)]]);
-  const numbers = {
-    create_revision: kv.createRevision,
-    mod_revision: kv.modRevision,
-    version: kv.version,
-  };
-  for (const [name, number] of Object.entries(numbers))
-    if (number !== 0) fields.set(name, new Plain(String(number)));
+  const fields: Fields = new Map([['key', keyTree(kv.key, options)]]);
+  setNumber(fields, 'create_revision', kv.createRevision);
+  setNumber(fields, 'mod_revision', kv.modRevision);
+  setNumber(fields, 'version', kv.version);
   if (kv.lease !== 0n) fields.set('lease', kv.lease.toString(16));
   if (kv.version === 0 || options.keysOnly) return fields;
   const { tree, managers = [], encrypted } = decode(kv.value, options);
@@ -97,9 +96,20 @@ function fieldsOf(kv: KeyValue, options: YamlOptions): Fields {
   return fields.set('value', tree);
 }
 
+function keyTree(key: string, options: YamlOptions): Tree {
+  return options.hex || /[^\0-\x7f]/.test(key) ? scalarOf(bytesOf(key), options) : key;
+}
+
+function setNumber(fields: Fields, name: string, number: number): void {
+  if (number !== 0) fields.set(name, new Plain(String(number)));
+}
+
 function decode(value: Uint8Array, options: YamlOptions): DecodedValue {
   if (options.hex) return { tree: scalarOf(value, options) };
-  const prefix = ENCRYPTED.exec(latin1Of(value.subarray(0, ENCRYPTED_PREFIX_BYTES_MAX)));
+  const prefix =
+    value[ENCRYPTED_COLON_AT] === COLON
+      ? ENCRYPTED.exec(latin1Of(value.subarray(0, ENCRYPTED_PREFIX_BYTES_MAX)))
+      : null;
   if (prefix !== null) {
     const [, provider, name] = prefix;
     const detail = provider === undefined ? '' : ` with ${provider} (${name})`;

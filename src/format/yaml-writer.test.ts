@@ -6,6 +6,7 @@ import { jsonTree } from './json-tree.js';
 import fc from 'fast-check';
 import { parse } from 'yaml';
 import { type Tree, yamlText } from './yaml-writer.js';
+import { byteStrings } from '../../test/harness/inputs/byte-strings.js';
 import { SEED } from '../../test/harness/run-settings.js';
 
 const EXAMPLES = [
@@ -53,4 +54,35 @@ test('a deep tree reads back, and its indentation is bounded', () => {
 test('a JSON number with an exponent is a number in YAML 1.1 too', () => {
   const text = yamlText(jsonTree('[1e-7, 1e+21, 1.5e10, -1E5, 12, true]'));
   assert.equal(text, '- 1.0e-7\n- 1.0e+21\n- 1.5e+10\n- -1.0e+5\n- 12\n- true');
+});
+
+test('a word is quoted only if it would read as a keyword or a number', () => {
+  for (const text of ['e5', 'E-1', 'e_5', 'No', 'null', 'y'])
+    assert.equal(yamlText(text), `"${text}"`);
+  for (const text of ['etcd', 'name', '/a/b-1.c_d', 'f5']) assert.equal(yamlText(text), text);
+});
+
+/** The quoting rules of a one-line string, without the writer's shortcuts for ASCII. */
+function inlineReference(text: string): string {
+  const hidden = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\ufffe\uffff]/gu;
+  const quoted = JSON.stringify(text).replace(hidden, (character) => {
+    const hex = character.codePointAt(0).toString(16);
+    return hex.length > 4 ? `\\U${hex.padStart(8, '0')}` : `\\u${hex.padStart(4, '0')}`;
+  });
+  if (text.search(hidden) >= 0) return quoted;
+  const isAmbiguous =
+    /^[\s,:[\]{}#&*!|>'"%@`]|^[?-]( |$)|^(---|\.\.\.)|: | #|[\s:]$/.test(text) ||
+    /^(~|null|true|false|yes|no|on|off|y|n|<<|=|[-+]?\.(inf|nan))$/i.test(text) ||
+    /^[-+]?(0[box][-+]?[\da-f]*|[\d:]*(\.\d*)?(e[-+]?\d+)?)$/i.test(text.replaceAll('_', '')) ||
+    /^\d{4}-\d\d?-\d\d?($|[t ])/i.test(text);
+  if (!isAmbiguous) return text;
+  return text.includes('"') && !text.includes("'") ? `'${text}'` : quoted;
+}
+
+test('arbitrary text is quoted exactly as the rules say', () => {
+  const words = fc.string({ unit: fc.constantFrom(...'eEnoy/_.-+05x: '), maxLength: 4 });
+  const property = fc.property(fc.oneof(words, byteStrings.map(String)), (text) => {
+    assert.equal(yamlText(text), inlineReference(text));
+  });
+  fc.assert(property, { seed: SEED, numRuns: 2000 });
 });

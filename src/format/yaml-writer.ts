@@ -28,6 +28,10 @@ const IMPLICIT_KEY_LENGTH_MAX = 1000;
 
 /** Characters that a terminal acts on or hides, or that YAML forbids. */
 const UNPRINTABLE = /(?![\t\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\ufffe\uffff]/gu;
+/** A search for this is several times faster than one for Unicode categories. */
+const NOT_PRINTABLE_ASCII = /[^\t\n -~]/;
+/** Most names and keys. They have no syntax, and only one that starts with `e` can be a number. */
+const WORD = /^[a-df-z/][\w./-]*$/i;
 const SYNTAX = /^[\s,:[\]{}#&*!|>'"%@`]|^[?-]( |$)|^(---|\.\.\.)|: | #|[\s:]$/;
 const KEYWORD = /^(~|null|true|false|yes|no|on|off|y|n|<<|=|[-+]?\.(inf|nan))$/i;
 /** Applies after removing underscores, which kubectl ignores anywhere in a number. */
@@ -51,7 +55,7 @@ export function binaryTree(bytes: Uint8Array): Plain {
 
 /** Tabs and line feeds count as printable. */
 export function isPrintable(text: string): boolean {
-  return text.search(UNPRINTABLE) < 0;
+  return !NOT_PRINTABLE_ASCII.test(text) || text.search(UNPRINTABLE) < 0;
 }
 
 /** The node's first line starts with `head`, and its other lines with `indent`. */
@@ -124,6 +128,7 @@ function flowText(tree: Tree): string {
 }
 
 function inlineString(text: string): string {
+  if (WORD.test(text) && !KEYWORD.test(text)) return text;
   if (/[\t\n]/.test(text) || !isPrintable(text)) return quoted(text);
   const isOtherType =
     KEYWORD.test(text) || NUMBER.test(text.replaceAll('_', '')) || TIMESTAMP.test(text);
@@ -132,7 +137,9 @@ function inlineString(text: string): string {
 }
 
 function quoted(text: string): string {
-  return JSON.stringify(text).replace(UNPRINTABLE, (character) => {
+  const json = JSON.stringify(text);
+  if (isPrintable(json)) return json;
+  return json.replace(UNPRINTABLE, (character) => {
     const digits = (character.codePointAt(0) ?? 0).toString(16);
     return digits.length > 4 ? `\\U${digits.padStart(8, '0')}` : `\\u${digits.padStart(4, '0')}`;
   });
