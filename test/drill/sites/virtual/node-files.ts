@@ -27,6 +27,9 @@ export function fsOf(running: Running) {
       const bytes = asNode(() => readWhole(running().disk.open(path, { mode: 'read' })));
       return encoding === undefined ? bytes : bytes.toString(encoding);
     },
+    // Only for the `fd` of a file from `open` below.
+    writeFileSync: (file: DiskFile, bytes: Uint8Array) =>
+      asNode(() => file.writeNow(bytes, file.sizeBytes())),
     mkdtempSync: (prefix: string) => {
       const { disk, thread } = running();
       const path = prefix + thread.random.u32().toString(36);
@@ -55,8 +58,7 @@ export function fsPromisesOf(running: Running) {
       const ino = statsOf(owner, path)?.ino;
       return {
         stat: async () => ({ ino }),
-        writeFile: async (bytes: Uint8Array) =>
-          asNode(() => file.writeNow(bytes, file.sizeBytes())),
+        fd: file,
         sync: async () => asNode(() => file.syncNow()),
         close: async () => file.close(),
       };

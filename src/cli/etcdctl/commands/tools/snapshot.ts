@@ -7,6 +7,7 @@
 // A pipe or a device gets the bytes as they arrive, and the exit code says whether they are complete.
 
 import { createHash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import { constants, type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Logger } from '../../../../base/log.js';
@@ -29,7 +30,7 @@ const CHECKSUM_BYTES = 32;
 const SECTOR_BYTES = 512;
 const PRIVATE_FILE = 0o600;
 
-type Write = (bytes: Uint8Array) => Promise<void>;
+type Write = (bytes: Uint8Array) => Promise<void> | void;
 /** Returns the storage version. */
 type Fetch = (write: Write) => Promise<string>;
 
@@ -84,7 +85,8 @@ async function saveFile(path: string, fetch: Fetch, log: Logger): Promise<string
   const file = await create(partPath).catch(cannotOpen(partPath));
   try {
     log.info('created temporary db file', { path: partPath });
-    const version = await fetch((bytes) => file.writeFile(bytes));
+    // A trip to the thread pool for each part would cost more than its write.
+    const version = await fetch((bytes) => writeFileSync(file.fd, bytes));
     await file.sync().catch(cannotWrite);
     if (!(await hasName(file, partPath))) {
       throw interrupted(`another snapshot save to ${path} started during this one`);
@@ -146,17 +148,18 @@ async function fetchInto(
   let sizeBytes = 0;
   let version = '';
   /** What may be the checksum, and so is no part of what it was made of. */
-  let tail = Buffer.alloc(0);
+  let tail: Uint8Array = Buffer.alloc(0);
   const progress = new Progress('fetching snapshot');
   try {
     for await (const part of client.rpc.maintenance.snapshot({}, limit)) {
       version ||= part.version;
       sizeBytes += part.blob.length;
       await write(part.blob);
-      const seen = Buffer.concat([tail, part.blob]);
-      const end = Math.max(0, seen.length - CHECKSUM_BYTES);
-      hash.update(seen.subarray(0, end));
-      tail = Buffer.from(seen.subarray(end));
+      const isLong = part.blob.length >= CHECKSUM_BYTES;
+      if (isLong) hash.update(tail);
+      const seen = isLong ? part.blob : Buffer.concat([tail, part.blob]);
+      hash.update(seen.subarray(0, -CHECKSUM_BYTES));
+      tail = seen.subarray(-CHECKSUM_BYTES);
       progress.report(sizeBytes, sizeBytes + part.remainingBytes);
     }
   } catch (error) {
