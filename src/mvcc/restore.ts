@@ -22,6 +22,8 @@ const LEASES_PER_CLOCK_READ = 64;
 export class Restore {
   /** Main revision of the last record; 1 if there was none. */
   newestMain: Revision = 1;
+  /** The same without the empty records that raise the revision; 0 if there was none. */
+  newestChangeMain: Revision = 0;
   readonly hashSeed: number;
   readonly index: KeyIndex;
   readonly fields = new KeyValueFields();
@@ -104,6 +106,7 @@ export class Restore {
     if (sub > MVCC_CHANGES_MAX || !isPlausible(fields, main, isTombstone)) {
       throw new DamagedRecord(`the record of revision ${main}.${sub} is inconsistent`);
     }
+    this.newestChangeMain = main;
     this.comparison?.addRecord({ main, sub }, bytes, fields, end - start);
     if (!this.isIndexed) return;
     this.costBytes += end - start + RECORD_COST_BYTES;

@@ -62,7 +62,7 @@ export interface RestorationOptions {
   readonly bumpRevision: number | undefined;
   /** The highest revision of an archive, once the database is built. */
   readonly highestRevision?: (() => number) | undefined;
-  /** For a recovery, in place of `bumpRevision`. */
+  /** For a recovery, in place of `bumpRevision`. The key index of `opened` is empty. */
   readonly succession?: (opened: Opened) => Succession;
   readonly walSegmentBytes: number;
 }
@@ -206,6 +206,8 @@ class Restoration {
       logger: log,
       cacheBytes: RESTORATION_CACHE_BYTES,
       hashSeed: host.random.u32(),
+      // Every record is checked, but no key is looked up.
+      isIndexed: false,
       onFatal: (error: Error) => this.end(error.message),
     };
     openDatabase(host, options, (refusal, opened) => {
@@ -244,7 +246,7 @@ class Restoration {
       { revision, highestRevision: highestRevision?.() ?? 0, memberCount: founding.members.length },
       Math.floor(this.ports.host.clock.wallUs() / 1000),
     );
-    const source = { clusterId: '', term: TERM, index: 0, revision: records.index.newestMain };
+    const source = { clusterId: '', term: TERM, index: 0, revision: records.newestChangeMain };
     storeRecoverySource(backend, { ...source, startRevision });
     return startRevision - revision;
   }

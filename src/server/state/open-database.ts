@@ -72,11 +72,11 @@ export type OpenedDone = (
 /** `cancel` ends a wait for the lock or the pass over the file; `done` then gets a refusal. */
 export function openDatabase(
   host: BackendHost,
-  options: BackendOptions & { readonly hashSeed: number },
+  options: BackendOptions & { readonly hashSeed: number; readonly isIndexed?: boolean },
   done: OpenedDone,
   loading?: CheckpointLoading,
 ): { cancel(): void } {
-  const fresh = new Restore(options.hashSeed);
+  const fresh = new Restore(options.hashSeed, { isIndexed: options.isIndexed ?? true });
   const records = (): Restore => loading?.loaded?.records ?? fresh;
   let damage: string | undefined;
   const visitors = {

@@ -238,7 +238,7 @@ class Recovery {
           nowMs(),
         );
         const { last, clusterId = '' } = plans[0].log;
-        const source = { ...last, clusterId, revision: opened.records.index.newestMain };
+        const source = { ...last, clusterId, revision: opened.records.newestChangeMain };
         storeRecoverySource(opened.backend, { ...source, startRevision: revision });
         return { revision, predecessors: succeededAt(peerUrls, [...listed, ...replaced]) };
       },
