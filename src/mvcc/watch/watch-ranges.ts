@@ -10,13 +10,14 @@ import { assert } from '../../base/assert.js';
 /** What the tree needs of its elements; two are never equal in all three. */
 export interface WatchedRange {
   readonly key: string;
-  /** The first key behind the range; the tree holds no empty ranges. */
+  /** The first key after the range, or '' for only `key`. The tree holds no empty ranges. */
   readonly end: string;
   readonly variant: number;
 }
 
 class RangeNode<R extends WatchedRange> {
   readonly range: R;
+  readonly end: string;
   farthestEnd: string;
   height = 1;
   left: RangeNode<R> | undefined = undefined;
@@ -24,7 +25,8 @@ class RangeNode<R extends WatchedRange> {
 
   constructor(range: R) {
     this.range = range;
-    this.farthestEnd = range.end;
+    this.end = range.end || `${range.key}\0`;
+    this.farthestEnd = this.end;
   }
 }
 
@@ -62,7 +64,7 @@ function collect<R extends WatchedRange>(node: Subtree<R>, key: string, found: R
   while (at !== undefined && key < at.farthestEnd) {
     if (at.left !== undefined) collect(at.left, key, found);
     if (key < at.range.key) return;
-    if (key < at.range.end) found.push(at.range);
+    if (key < at.end) found.push(at.range);
     at = at.right;
   }
 }
@@ -154,7 +156,7 @@ function raisedRight<R extends WatchedRange>(node: RangeNode<R>): RangeNode<R> {
 
 function measure<R extends WatchedRange>(node: RangeNode<R>): void {
   const { left, right } = node;
-  let farthest = node.range.end;
+  let farthest = node.end;
   if (left !== undefined && left.farthestEnd > farthest) farthest = left.farthestEnd;
   if (right !== undefined && right.farthestEnd > farthest) farthest = right.farthestEnd;
   node.farthestEnd = farthest;

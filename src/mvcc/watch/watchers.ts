@@ -2,7 +2,8 @@
 //
 // Watchers that want the same (range, kinds of events, previous values) share one Interest: its
 // events are found and encoded once, however many watchers there are. Single keys lie in a map,
-// ranges in a tree, so a change costs what it concerns. Watchers of one position in history have
+// ranges and very long keys in a tree, so a change costs what it concerns.
+// Watchers of one position in history have
 // one index: those that have everything, and those of each catch-up (catch-up.ts). An index moves
 // from one role to another as a whole.
 //
@@ -24,6 +25,8 @@ export const WatchVariant = { prevKv: 1, noPut: 2, noDelete: 4, translated: 8 } 
 const SINGLE = '';
 /** Behind every key: greater than any latin1 text. */
 const END_OF_KEYS = '\u0100';
+/** V8 hashes a longer string by its length alone, so such keys would collide in a Map. */
+const HASHED_KEY_BYTES_MAX = 16_383;
 
 /** One stream of watchers: who gets what they see. */
 export interface WatchSink {
@@ -170,6 +173,10 @@ export class Interest implements WatchedRange {
   }
 }
 
+function isMapped({ key, end }: WatchedRange): boolean {
+  return end === SINGLE && key.length <= HASHED_KEY_BYTES_MAX;
+}
+
 export class WatcherIndex {
   /** In no order. */
   readonly interests: Interest[] = [];
@@ -248,7 +255,7 @@ export class WatcherIndex {
   }
 
   private find(range: WatchedRange): Interest | undefined {
-    if (range.end !== SINGLE) return this.ranges.find(range);
+    if (!isMapped(range)) return this.ranges.find(range);
     let interest = this.single.get(range.key);
     while (interest !== undefined && interest.variant !== range.variant)
       interest = interest.sibling;
@@ -257,7 +264,7 @@ export class WatcherIndex {
 
   private insert(interest: Interest): void {
     interest.place = this.interests.push(interest) - 1;
-    if (interest.end !== SINGLE) {
+    if (!isMapped(interest)) {
       this.ranges.insert(interest);
       return;
     }
@@ -272,7 +279,7 @@ export class WatcherIndex {
       this.interests[interest.place] = last;
       last.place = interest.place;
     }
-    if (interest.end === SINGLE) this.dropSingle(interest);
+    if (isMapped(interest)) this.dropSingle(interest);
     else this.ranges.remove(interest);
   }
 
