@@ -95,7 +95,8 @@ function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): 
   const range = { ...subtreeOf(top.path), revision: call.index, serializable: true };
   const readPage = (key: string, limit: number): void =>
     call.unary(kvMethods.range, { ...range, key, limit }, ({ kvs, count }) => {
-      for (const kv of kvs) add(decodeNode(kv));
+      const listed = kvs.filter((kv) => isRecursive || !kv.key.includes('/', range.key.length));
+      for (const kv of listed) add(decodeNode(kv));
       if (sizeBytes > V2_LISTING_BYTES_MAX) {
         const cause = `the listing exceeds ${V2_LISTING_BYTES_MAX} bytes; read a subdirectory, or list the v3 keys below ${range.key} with etcdctl`;
         return call.fail(new V2Error('invalidField', cause));
@@ -112,8 +113,10 @@ function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): 
       const slash = isRecursive ? -1 : last.indexOf('/', range.key.length);
       const next = nextPageKeys(kvs, limit);
       // A page that ends inside a child's subtree continues after that subtree.
-      if (slash < 0) readPage(`${last}\0`, next);
-      else readPage(`${last.slice(0, slash)}0`, Math.min(next, FIRST_PAGE_KEYS));
+      if (slash < 0) return readPage(`${last}\0`, next);
+      // Few children in a page mean large subtrees, of which the next page should read little.
+      const limitMax = FIRST_PAGE_KEYS * Math.max(1, listed.length);
+      readPage(`${last.slice(0, slash)}0`, Math.min(next, limitMax));
     });
   readPage(range.key, FIRST_PAGE_KEYS);
 }
