@@ -44,7 +44,7 @@ export function declaredMember(): DeclaredMember {
     options: { featureGates: GATES_STANDARD },
     replica: { lagMs: 0 },
     requests: { times: {} },
-    state: { auth: { isEnabled: false } },
+    state: { auth: { isEnabled: false, tokens: {} } },
   } as unknown as Server;
   const methods = new GrpcMethods();
   new CallMetrics(registry, { clock: host.clock, methods, areTimed: true });

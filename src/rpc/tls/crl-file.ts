@@ -58,6 +58,8 @@ export class CrlFile {
     const read = this.file.read();
     const isAbsent = typeof read === 'string' && this.file.isAbsent;
     const listed = this.isInCertsDir && isAbsent ? NONE : read;
+    if (this.inForce === undefined && typeof listed !== 'string' && hasPartialList(listed))
+      return `${this.path}: ${PARTIAL}`;
     if (listed !== this.listed) {
       this.listed = listed;
       this.warned = undefined;
@@ -121,10 +123,14 @@ export class CrlFile {
   private warningOf(cas: ReadonlySet<string>): string | undefined {
     const { listed, inForce } = this;
     if (typeof listed !== 'object') return inForce && UNUSABLE;
-    if ([...listed.values()].some(({ isPartial }) => isPartial)) return PARTIAL;
+    if (hasPartialList(listed)) return PARTIAL;
     if (isForeignCrl(listed, cas)) return FOREIGN;
     return this.shrunk.some((ca) => cas.has(ca) || listed.has(ca)) ? SHRUNK : undefined;
   }
+}
+
+function hasPartialList(listed: Revoked): boolean {
+  return [...listed.values()].some(({ isPartial }) => isPartial);
 }
 
 /** A CA may drop the entries of expired certificates. Source: RFC 5280 §3.3 and §5.2.3. */

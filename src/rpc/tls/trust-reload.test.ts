@@ -172,6 +172,12 @@ test('a trust file that is only partly understood is an error', () => {
     world.write('/ca.crl', text);
     assert.ok(credentials.checkTrust().hasCrlError && isRejected(credentials), text);
     assert.match(world.lines.join(), /malformed crl|only in part/);
+    const restarted = world.credentials({
+      ...SERVER,
+      trustedCaPath: '/ca.pem',
+      crlPath: '/ca.crl',
+    });
+    assert.match(restarted.complaint(), /malformed crl|only in part/);
   }
   const { world, credentials } = setUp({ crlPath: '/ca.crl' });
   for (const text of [`# ${good}${list}`, list + listOf([9], { extensions: [DELTA] })]) {

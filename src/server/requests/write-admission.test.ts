@@ -595,7 +595,8 @@ function withAllowance(bytes) {
 
 test('without an allowance, writes of keys wait in order, and other requests pass', () => {
   const { member, allowance, after } = withAllowance(1);
-  const kinds = () => member.log.map((entry) => Object.keys(entry).find((key) => key !== 'header' && entry[key]));
+  const kinds = () =>
+    member.log.map((entry) => Object.keys(entry).find((key) => key !== 'header' && entry[key]));
   for (const name of ['put', 'txn', 'deleteRange', 'compaction'])
     member.send('a', 1, { kind: RequestKind[name] });
   member.send('b', 1, { kind: RequestKind.deleteRange });

@@ -95,7 +95,15 @@ async function answersOf(
   const folder = temporaryFolder(t, 'curl');
   const [clientPort, peerPort] = options.ports;
   const dataDir = join(folder, 'data');
-  const member = await startServer(t, { binary: options.binary, dataDir, clientPort, peerPort });
+  // Go etcd's default, which etcd-ts does not share.
+  const flags = ['--cors=*'];
+  const member = await startServer(t, {
+    binary: options.binary,
+    dataDir,
+    clientPort,
+    peerPort,
+    flags,
+  });
   await member.untilStorageVersion();
   const answers = new Map<string, string>();
   for (const { name, path, flags, body } of EXCHANGES) {

@@ -272,7 +272,7 @@ test('volumes of other images', { ...options, skip: skip || skipWithout(go) }, a
 test('the health check fails until the member serves', options, async (t) => {
   const peers = 'default=http://localhost:2380,b=http://localhost:1';
   const container = start(t, { env: { ETCD_INITIAL_CLUSTER: peers } });
-  await eventually(() => assert.match(container.log, /added remote peer/));
+  await eventually(() => assert.match(container.log, /waiting for an initial member/));
   assert.equal((await checkHealth(container)).status, 1);
   assert.equal(await container.stop(), 0);
 });
