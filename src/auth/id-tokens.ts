@@ -4,7 +4,7 @@
 import { decodeBase64 } from '../base/base64.js';
 import { fromUtf8 } from '../base/bytes.js';
 import { Code, Errors, type EtcdError, etcdError } from '../base/errors.js';
-import { FairQueue } from '../base/fair-queue.js';
+import { FairQueue } from '../base/queues/fair-queue.js';
 import { REQUESTS_HELD_BYTES_MAX } from '../base/limits.js';
 import type { Logger } from '../base/log.js';
 import { RecentMap } from '../base/recent-map.js';

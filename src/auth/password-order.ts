@@ -8,8 +8,8 @@
 // early after `GUESSES_PER_ROUND` wrong guesses. A right password from the same host waits behind
 // the guesses. Other hosts are not affected.
 
-import { FairQueue, type Place } from '../base/fair-queue.js';
-import { type Link, LinkedQueue } from '../base/linked-queue.js';
+import { FairQueue, type Place } from '../base/queues/fair-queue.js';
+import { type Link, LinkedQueue } from '../base/queues/linked-queue.js';
 import { RecentMap } from '../base/recent-map.js';
 import type { Host, TimerHandle } from '../host/host.js';
 

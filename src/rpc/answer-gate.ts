@@ -12,7 +12,7 @@
 // - Who has next to nothing unsent has room, unless the answers of all connections together have
 //   used up theirs (answer-budget.ts); small ones always pass. Streams never wait for others.
 
-import { FairQueue, type Place, sizeClassOf } from '../base/fair-queue.js';
+import { FairQueue, type Place, sizeClassOf } from '../base/queues/fair-queue.js';
 import {
   ANSWER_SMALL_BYTES,
   LONG_READS_MAX,

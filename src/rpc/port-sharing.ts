@@ -20,7 +20,7 @@
 
 import { concatBytes, EMPTY_BYTES } from '../base/bytes.js';
 import { HANDSHAKES_PER_TURN_MAX, HELD_BYTES_MAX, SNIFF_TIMEOUT_MS } from '../base/limits.js';
-import { type Link, LinkedQueue } from '../base/linked-queue.js';
+import { type Link, LinkedQueue } from '../base/queues/linked-queue.js';
 import type {
   Address,
   Clock,

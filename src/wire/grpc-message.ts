@@ -10,7 +10,7 @@
 // The declared length is judged before anything is kept: `limitBytes` + 1 is refused at its header.
 
 import type { Arena } from '../base/arena.js';
-import { FairQueue, type Place, sizeClassOf } from '../base/fair-queue.js';
+import { FairQueue, type Place, sizeClassOf } from '../base/queues/fair-queue.js';
 import {
   HTTP2_STREAM_WINDOW_BYTES,
   MESSAGE_GRANTS_BYTES_MAX,

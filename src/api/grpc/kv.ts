@@ -43,7 +43,7 @@ import {
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { answer, endWithCall, goOnIfRoom } from './answers.js';
 import { callerRefusal, hasAged, identityOf, writeFor, userOf } from './callers.js';
-import { planReread } from './discarded-records.js';
+import { planReread } from '../discarded-records.js';
 import { putsAfterOpenDelete } from './duplicate-keys.js';
 import type { Handlers } from './handlers.js';
 import { headerOnly } from './headers.js';

@@ -6,7 +6,7 @@
 // Small requests fit those, and streams keep their whole window, so renewals and health checks
 // on that connection continue. The socket is always read.
 
-import { FairQueue, type Place, sizeClassOf } from '../../base/fair-queue.js';
+import { FairQueue, type Place, sizeClassOf } from '../../base/queues/fair-queue.js';
 import type { TimerHandle, Timers } from '../../host/host.js';
 import type { Flow } from '../request-budget.js';
 

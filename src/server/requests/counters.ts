@@ -17,7 +17,7 @@ import { type Identity, NOBODY } from '../../auth/identity.js';
 import { fail } from '../../base/assert.js';
 import { addToCounter, parseCounter } from '../../base/counter-value.js';
 import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
-import { FairQueue, type Place } from '../../base/fair-queue.js';
+import { FairQueue, type Place } from '../../base/queues/fair-queue.js';
 import type { MemberId, Revision } from '../../base/units.js';
 import { type MemberOptions, requestTimeoutMs } from '../../config/member-options.js';
 import type { Host, TimerHandle } from '../../host/host.js';

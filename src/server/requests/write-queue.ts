@@ -4,7 +4,7 @@
 // of its own: the RPC layer charges each waiting call to its request budget.
 
 import type { EtcdError } from '../../base/errors.js';
-import { type Condition, FairQueue, sizeClassOf } from '../../base/fair-queue.js';
+import { type Condition, FairQueue, sizeClassOf } from '../../base/queues/fair-queue.js';
 import { CALL_OVERHEAD_BYTES } from '../../base/limits.js';
 import type { CallShare } from '../../rpc/share.js';
 

@@ -4,7 +4,7 @@
 // A group exists only while it has items, and keeps its turn for one run. A line that exceeds its run
 // skips turns until it has made up for that, so the size classes of a connection get equal bytes.
 
-import { CALL_OVERHEAD_BYTES } from './limits.js';
+import { CALL_OVERHEAD_BYTES } from '../limits.js';
 import { type Link, LinkedQueue } from './linked-queue.js';
 
 /** Requests are taken in runs of this much memory, so that their responses share packets. */

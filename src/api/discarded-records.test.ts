@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { del, nested, ok, put, range, txn, world } from '../../../test/doubles/mvcc-requests.js';
-import { SEED } from '../../../test/harness/run-settings.js';
-import { createPrng } from '../../host/prng.js';
-import { encodeTxnResponse } from '../../mvcc/response.js';
-import { newCompare, newResponseHeader } from '../../wire/gen/etcdserverpb.js';
+import { del, nested, ok, put, range, txn, world } from '../../test/doubles/mvcc-requests.js';
+import { SEED } from '../../test/harness/run-settings.js';
+import { createPrng } from '../host/prng.js';
+import { encodeTxnResponse } from '../mvcc/response.js';
+import { newCompare, newResponseHeader } from '../wire/gen/etcdserverpb.js';
 import { planReread } from './discarded-records.js';
-import { duplicateKeyIn } from './duplicate-keys.js';
+import { duplicateKeyIn } from './grpc/duplicate-keys.js';
 
 const KEYS = [...'abcdef'];
 

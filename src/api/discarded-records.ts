@@ -3,10 +3,10 @@
 // A Txn has one revision, so history has the states before and after it, and none in between. That
 // suffices for an operation unless the Txn writes into its range both before and after it.
 
-import { concatBytes } from '../../base/bytes.js';
-import type { OpResult, RangeResult, TxnResult } from '../../mvcc/answers.js';
-import * as pb from '../../wire/gen/etcdserverpb.js';
-import { encodeKeyValue } from '../../wire/gen/mvccpb.js';
+import { concatBytes } from '../base/bytes.js';
+import type { OpResult, RangeResult, TxnResult } from '../mvcc/answers.js';
+import * as pb from '../wire/gen/etcdserverpb.js';
+import { encodeKeyValue } from '../wire/gen/mvccpb.js';
 
 interface Step {
   readonly op: pb.RequestOp;
