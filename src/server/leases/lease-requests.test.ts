@@ -56,6 +56,7 @@ class Fixture {
       this.entries.push(...entries);
       return true;
     },
+    allowance: () => undefined,
     timeoutError: () => Errors.timeout,
     applyBacklog: () => 0,
     ended: () => undefined,
