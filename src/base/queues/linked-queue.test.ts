@@ -4,6 +4,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LinkedQueue } from './linked-queue.js';
 
+function itemsOf({ head }) {
+  const items = [];
+  for (let link = head; link !== undefined; link = link.next) items.push(link.item);
+  return items;
+}
+
 test('any item can be removed, also twice', () => {
   for (const removed of 'abc') {
     const queue = new LinkedQueue();
@@ -13,7 +19,7 @@ test('any item can be removed, also twice', () => {
     assert.ok(!queue.has(links[removed]) && !queue.has(undefined));
     queue.remove(links[removed]);
     queue.push('d');
-    assert.equal(queue.toArray().join(''), 'abcd'.replace(removed, ''));
+    assert.equal(itemsOf(queue).join(''), 'abcd'.replace(removed, ''));
     for (const link of Object.values(links).reverse()) queue.remove(link);
     assert.deepEqual([queue.first, queue.shift(), queue.shift()], ['d', 'd', undefined]);
   }
@@ -26,7 +32,7 @@ test('a rotation moves the first item to the end, and keeps its link', () => {
   queue.rotate();
   queue.push('b');
   queue.rotate();
-  assert.deepEqual(queue.toArray(), ['b', 'a']);
+  assert.deepEqual(itemsOf(queue), ['b', 'a']);
   queue.remove(link);
-  assert.deepEqual(queue.toArray(), ['b']);
+  assert.deepEqual(itemsOf(queue), ['b']);
 });

@@ -53,12 +53,6 @@ export class LinkedQueue<Item> {
     this.append(head);
   }
 
-  toArray(): Item[] {
-    const items: Item[] = [];
-    for (let link = this.head; link !== undefined; link = link.next) items.push(link.item);
-    return items;
-  }
-
   private append(link: Link<Item>): void {
     link.previous = this.tail;
     if (this.tail === undefined) this.head = link;

@@ -22,18 +22,24 @@ export function refuseSurplus(
   throw badArguments(`${name} has ${count} too many; ${advice}${operandLimit.advice}`);
 }
 
+const TRUE = /^(1|t|true|yes)$/i;
+const FALSE = /^(0|f|false|no)$/i;
+
 /** In `del KEY --prev-kv true`, the flag's value would become the end of a range. */
 export function refuseFlagValueAsRangeEnd(
   { operands: usage = '' }: Pick<AnyRow, 'operands'>,
   operands: readonly string[],
   args: readonly string[],
 ): void {
-  const end = operands.slice(1).find((operand) => operand === 'true' || operand === 'false');
+  const end = operands.slice(1).find((operand) => TRUE.test(operand) || FALSE.test(operand));
   if (!usage.includes('range_end') || end === undefined) return;
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  const flag = own.find((arg, at) => /^-[^=]+$/.test(arg) && own[at + 1] === end);
-  if (flag === undefined) return;
+  // In `get 0 1 --limit 1`, the range has its own `1`.
+  const flags = own.filter((arg, at) => /^-[^=]+$/.test(arg) && own[at + 1] === end);
+  const count = args.filter((arg) => arg === end).length - Number(operands[0] === end);
+  if (flags.length === 0 || flags.length < count) return;
+  const [flag] = flags;
   throw badArguments(
-    `${end} after ${flag} would be the end of a range; write ${flag}=${end}, or put the range before the flag`,
+    `${end} after ${flag} would be the end of a range; write ${flag}=${TRUE.test(end)}, or put the range before the flag`,
   );
 }

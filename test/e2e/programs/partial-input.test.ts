@@ -54,6 +54,7 @@ test('a surplus operand is refused, unless it changes nothing', async (t) => {
   await refuses('etcdctl put motd back at noon', /put has 2 arguments too many; quote/);
   await refuses('etcdctl put flag is true', /too many/);
   await refuses('etcdctl put motd back --prev-kv false', /--flag=false/);
+  await ok('etcdctl get 0 1 --limit 1');
   await ok('etcdctl put motd "back at noon" "$UNSET" --prev-kv true');
   assert.equal(await ok('etcdctl get motd --print-value-only'), 'back at noon\n');
   await refuses('etcdctl watch a b echo', /put -- before a command/);
@@ -172,6 +173,9 @@ test('the value of a boolean flag is not taken for the end of a range', async (t
   for (const line of [
     'etcdctl del a --prev-kv true',
     'etcdctl get a --keys-only false',
+    'etcdctl del a --prev-kv True',
+    'etcdctl del a --prev-kv yes',
+    'etcdctl del a --prev-kv 1',
     'etcdctl watch a --prev-kv true',
     `printf '\\ndel a --prev-kv true\\n\\n\\n' | etcdctl txn`,
   ])
