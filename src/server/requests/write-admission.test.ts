@@ -643,17 +643,20 @@ test('writes with a short delay are not rejected for the slow rate that it cause
   const { member } = withAllowance(0);
   const own = () => member.send('own', 1, { caller: { source: undefined } });
   member.serve(3, 10_000, own);
-  member.send('a', 300);
+  member.send('a', 1);
   member.serve(1.5, 10_000, own);
+  member.send('a', 300);
+  member.serve(1, 10_000, own);
   member.send('a', 300, { timeoutMs: 2400 });
-  member.serve(0.8, 10_000, own);
-  assert.equal(member.outcomes['a ok'], 600);
+  member.serve(1, 10_000, own);
+  assert.equal(member.outcomes['a ok'], 601);
 });
 
 test("a tenant's write is queued also while other users are in an overload", () => {
   const member = new Member();
   const caller = { share: new CallBudgets().newShare() };
   member.serve(10, 1000, () => member.send('a', 300, { timeoutMs: 2000 }));
+  member.send('a', 1000, { timeoutMs: 2000 });
   member.send('b', 100, { connection: 'a', caller, timeoutMs: 2000 });
   member.serve(2, 1000);
   assert.equal(member.outcomes['b ok'], 100);
