@@ -142,5 +142,6 @@ test('large messages that were begun and never sent end at once', () => {
   // Each would be looked for among all others, or given its megabyte: that takes half a minute.
   for (const reader of begun.splice(200_000).reverse()) reader.stop();
   for (const reader of begun) reader.stop();
-  assert.ok(grants.ask(new MessageReader(stream, grants, arena, sink, 1), 2 ** 30), 'all is free');
+  const place = grants.ask(new MessageReader(stream, grants, arena, sink, 1), 2 ** 30);
+  assert.equal(place, undefined, 'all is free');
 });
