@@ -3,18 +3,15 @@
 
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** A search for this is several times faster than one for Unicode categories. */
-const NOT_PRINTABLE_ASCII = /[^ -~]/;
-
 export function hasUnprintable(text: string): boolean {
-  return NOT_PRINTABLE_ASCII.test(text) && text.search(UNPRINTABLE) >= 0;
+  return text.search(UNPRINTABLE) >= 0;
 }
 
 /** `JSON.stringify` with these characters as `\uXXXX`, which parses to the same value. */
 export function printableJson(value: unknown): string {
-  const json = JSON.stringify(value);
-  if (!NOT_PRINTABLE_ASCII.test(json)) return json;
-  return json.replace(UNPRINTABLE, (character) => character.split('').map(escapeUnit).join(''));
+  return JSON.stringify(value).replace(UNPRINTABLE, (character) =>
+    character.split('').map(escapeUnit).join(''),
+  );
 }
 
 function escapeUnit(unit: string): string {

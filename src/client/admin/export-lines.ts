@@ -2,9 +2,8 @@
 // trailer that exposes truncation. docs/reference/COMMANDS.md specifies it. etcdctl and the console share it.
 
 import { decodeAnyBase64, encodeBase64 } from '../../base/base64.js';
-import { fromLatin1, fromUtf8, latin1, utf8 } from '../../base/bytes.js';
+import { fromLatin1, latin1, utf8 } from '../../base/bytes.js';
 import { printableJson } from '../../base/unprintable.js';
-import { isUtf8 } from '../../wire/utf8.js';
 
 export interface ExportRecord {
   readonly key: string;
@@ -21,15 +20,14 @@ const RECORD_FIELDS = ['key', 'key_base64', 'value', 'value_base64', 'lease', 't
 const TTL_SECONDS_MAX = 9_000_000_000;
 const LINE_CHARS_MAX = 256 * 1_048_576;
 
-/** Lines are joined up to this length, because each string that is yielded costs a write. */
-const CHUNK_CHARS = 65_536;
-
-function isAscii(text: string): boolean {
-  return !/[^\0-\x7f]/.test(text);
-}
+const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 function textOf(bytes: Uint8Array): string | undefined {
-  return isUtf8(bytes) ? fromUtf8(bytes) : undefined;
+  try {
+    return STRICT_UTF8.decode(bytes);
+  } catch {
+    return undefined;
+  }
 }
 
 /** `name` for UTF-8, and `name_base64` for other bytes. */
@@ -40,27 +38,23 @@ export function bytesField(name: string, bytes: Uint8Array): Fields {
     : { [`${name}_base64`]: encodeBase64(bytes, 'standard') };
 }
 
-function keyField(key: string): Fields {
-  return isAscii(key) ? { key } : bytesField('key', fromLatin1(key));
-}
-
 export async function* exportLines(
   revision: number,
   records: AsyncIterable<ExportRecord> | Iterable<ExportRecord>,
 ): AsyncGenerator<string> {
   yield `${JSON.stringify({ format: FORMAT, version: VERSION, revision })}\n`;
   let count = 0;
-  let lines = '';
   for await (const { key, value, lease } of records) {
-    const leaseFields = lease && { lease: lease.id, ttl: lease.ttl };
-    const fields = Object.assign(keyField(key), bytesField('value', value), leaseFields);
-    lines += `${printableJson(fields)}\n`;
+    const fields = {
+      ...bytesField('key', fromLatin1(key)),
+      ...bytesField('value', value),
+      lease: lease?.id,
+      ttl: lease?.ttl,
+    };
+    yield `${printableJson(fields)}\n`;
     count++;
-    if (lines.length < CHUNK_CHARS) continue;
-    yield lines;
-    lines = '';
   }
-  yield `${lines}${JSON.stringify({ count })}\n`;
+  yield `${JSON.stringify({ count })}\n`;
 }
 
 export class ExportParser {
