@@ -33,9 +33,8 @@ export function addProbes(
   return { ...request, success, failure };
 }
 
-/** Turns the result of `addProbes(request)` into the result of `request`, if there were probes. */
-export function removeProbes(result: TxnResult, request: TxnRequest | undefined): TxnResult {
-  if (request === undefined) return result;
+/** Turns the result of `addProbes(request)` into the result of `request`. */
+export function removeProbes(result: TxnResult, request: TxnRequest): TxnResult {
   const { length } = result.succeeded ? request.success : request.failure;
   return { ...result, responses: result.responses.slice(0, length) };
 }

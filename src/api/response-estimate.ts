@@ -1,6 +1,7 @@
 // Estimates the size of a write's response from the current records, before the write is proposed. It
 // decides only how many such writes a connection may have in flight: `responseOfWrite` has the bound.
 
+import { isPageable } from '../mvcc/range.js';
 import type { Store } from '../mvcc/store.js';
 import type { RequestOp, TxnRequest } from '../wire/gen/etcdserverpb.js';
 
@@ -36,5 +37,7 @@ function operationBytes(operation: RequestOp, store: Records): number {
   if (deletion?.prevKv) return store.sampleBytes(deletion.key, deletion.rangeEnd);
   if (operation.requestTxn !== undefined) return txnRecordsBytes(operation.requestTxn, store);
   if (range === undefined || range.countOnly) return 0;
-  return range.revision > 0 ? Infinity : store.sampleBytes(range.key, range.rangeEnd, range.limit);
+  // These cannot be left to a tail if they grow.
+  const isWhole = range.revision > 0 || (range.rangeEnd !== '' && !isPageable(range));
+  return isWhole ? Infinity : store.sampleBytes(range.key, range.rangeEnd, range.limit);
 }

@@ -7,11 +7,11 @@
 import type { CostAccount } from '../base/cost.js';
 import type { KeySpace } from '../base/key-space.js';
 import type { Revision } from '../base/units.js';
-import type { Pages, TailOptions, TailOwner } from './tail.js';
+import type { Pages, Tail, TailOptions, TailPart } from './tail.js';
 
 /** How the client that waits for a response wants it built. */
 export interface ResponseOptions extends TailOptions {
-  /** Only for writes: deleted records past this size are left to a tail. */
+  /** Only for writes: deleted records past this size are left to a tail, and so are ranges that `allows` rejects. */
   readonly headBytes?: number | undefined;
   /** Only for RangeStream: a message ends with the record that reaches this size. */
   readonly messageBytesMax?: () => number;
@@ -34,6 +34,8 @@ export interface RangeResult {
   /** Encoded `kvs` fields (number 2). A field may span chunks. */
   readonly kvs: readonly Uint8Array[];
   readonly kvsBytes: number;
+  /** Further `kvs`, in a transaction that writes. */
+  readonly rest?: Pages;
 }
 
 export interface PutResult {
@@ -44,8 +46,8 @@ export interface PutResult {
 }
 
 interface WriteResult {
-  /** Set if a delete in it has a `rest`. That is readable only in the event that delivers the result. */
-  readonly tailOwner?: TailOwner;
+  /** Set if an operation in it has a `rest`. Call it in the event that delivers the result. */
+  readonly openTail?: (parts: readonly TailPart[], options: TailOptions) => Tail;
 }
 
 export interface DeleteResult extends WriteResult {
@@ -65,7 +67,7 @@ export interface TxnResult extends WriteResult {
   readonly revision: Revision;
   readonly succeeded: boolean;
   readonly responses: readonly OpResult[];
-  /** `allows` rejected the response, so `responses` has no records. All writes took effect. */
+  /** `allows` rejected the response, so `responses` is incomplete. All writes took effect. */
   readonly isDiscarded?: true;
 }
 

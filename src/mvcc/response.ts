@@ -88,7 +88,7 @@ export function encodeTxnResponse(
   return output.finish();
 }
 
-/** The response to a write whose deletes have a `rest`. */
+/** The response to a write whose operations have a `rest`. */
 export function encodeWithTail(
   result: DeleteResult | TxnResult,
   header: Uint8Array,
@@ -127,7 +127,7 @@ function headerSize(header: Header | undefined): number {
 function rangeSize(result: RangeResult, header: Header | undefined): number {
   const more = result.more ? 2 : 0;
   const count = result.count === 0 ? 0 : 1 + sizeVarint(result.count);
-  return headerSize(header) + result.kvsBytes + more + count;
+  return headerSize(header) + result.kvsBytes + (result.rest?.tailBytes ?? 0) + more + count;
 }
 
 function putSize(result: PutResult, header: Header): number {
@@ -177,6 +177,7 @@ const NO_HEADER = new Uint8Array(0);
 function writeRange(result: RangeResult, header: Header | undefined, output: Output): void {
   output.header(header);
   for (const chunk of result.kvs) output.bytes(chunk);
+  if (result.rest !== undefined) output.defer(result.rest);
   if (result.more) output.tagAndLength(TAG_RANGE_MORE, 1);
   if (result.count !== 0) output.tagAndLength(TAG_RANGE_COUNT, result.count);
 }

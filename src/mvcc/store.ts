@@ -497,7 +497,7 @@ export class Store {
     return this.read(work, revision, finish, account);
   }
 
-  /** See `TailOwner`. */
+  /** No compaction may have begun to remove what is readable at `revision`. */
   openTail(parts: readonly TailPart[], revision: Revision, options: TailOptions = {}): Tail {
     const { clock, timers, log } = this.options;
     const { account, mayBuffer = () => true } = options;
@@ -595,7 +595,7 @@ export class Store {
     this.write(work, writer, () => {
       const result = work.result();
       if (result.rest === undefined) done(result);
-      else this.deliverWithRest(result, done);
+      else this.deliverWithRest(result, writer, done);
     });
   }
 
@@ -621,7 +621,7 @@ export class Store {
     const work = new TxnWork(this.source, this.options.leases, request, view, writer);
     this.write(work, writer, () => {
       countCalls(this.options.metrics, work.calls);
-      if (work.hasRest) this.deliverWithRest(work.result(), done);
+      if (work.hasRest) this.deliverWithRest(work.result(), writer, done);
       else done(work.refusal ?? work.result());
     });
   }
@@ -629,12 +629,14 @@ export class Store {
   /** `done` may apply later entries before it opens the tail, so the records are held meanwhile. */
   private deliverWithRest<Result extends DeleteResult | TxnResult>(
     result: Result,
+    writer: Writer,
     done: (answer: Result) => void,
   ): void {
-    const pin = this.pins.hold(result.revision - 1);
+    const revision = writer.main - 1;
+    const pin = this.pins.hold(revision);
     const use: Pending = { cancel: () => undefined };
     this.pending.add(use);
-    done({ ...result, tailOwner: this });
+    done({ ...result, openTail: (parts, options) => this.openTail(parts, revision, options) });
     this.pending.delete(use);
     pin.release();
     this.endIfUnused();

@@ -207,7 +207,7 @@ test("a transaction's deletes have the same bytes with tails, also if a compacti
       const { head, parts } = encodeWithTail(result, header);
       assert.ok(sizeOf(head) < 40_000);
       chunks.push(...head);
-      const tail = result.tailOwner.openTail(parts, result.revision - 1);
+      const tail = result.openTail(parts, {});
       tail.attach((page) => chunks.push(...page) < 0, assert.fail);
     }),
   );
@@ -265,7 +265,9 @@ test('an idle tail is buffered once the budget allows it, but only for a reader'
     if (isAttached) attach();
     else tail.hurryIfUrgent();
     state.mayBuffer = true;
-    time.advance(11_000);
+    time.advance(99_000);
+    assert.deepEqual(state.events, isAttached ? ['released'] : []);
+    time.advance(2000);
     assert.deepEqual(state.events, isAttached ? ['released'] : ['released', '20 pages left']);
   }
 });

@@ -8,7 +8,6 @@
 import { sizeOf } from '../base/bytes.js';
 import type { CostAccount } from '../base/cost.js';
 import { UNREAD_SWEEP_MS } from '../base/limits.js';
-import type { Revision } from '../base/units.js';
 import type { TimerHandle } from '../host/host.js';
 import { runningClock, type TimeSource } from '../host/running-clock.js';
 import { PageBuffers } from './page-buffers.js';
@@ -42,11 +41,6 @@ export interface TailOptions {
   readonly mayBuffer?: (() => boolean) | undefined;
 }
 
-export interface TailOwner {
-  /** No compaction may have begun to remove what is readable at `revision`. */
-  openTail(parts: readonly TailPart[], revision: Revision, options?: TailOptions): Tail;
-}
-
 export interface TailPorts extends TimeSource {
   read(work: Work, done: () => void): Pending | undefined;
   /** Whether a compaction or another store is waiting for this tail. */
@@ -70,6 +64,7 @@ export class Tail implements Pending {
   private onAbort: (() => void) | undefined;
   private reading: Pending | undefined;
   private sweep: TimerHandle | undefined;
+  private unattachedSweeps = 0;
   private isReading = false;
   private isOver = false;
 
@@ -115,7 +110,9 @@ export class Tail implements Pending {
     this.sweep ??= runningClock(this.ports).after(UNREAD_SWEEP_MS, () => {
       this.sweep = undefined;
       const keepsPace = (beforeBytes - this.leftBytes) * URGENT_SWEEPS_MAX >= this.sizeBytes;
-      if (keepsPace || this.mustBuffer()) this.hurryIfUrgent();
+      // Behind other responses, it may wait as long as a slow reader could take.
+      const mayWait = this.sink === undefined && ++this.unattachedSweeps < URGENT_SWEEPS_MAX;
+      if (keepsPace || mayWait || this.mustBuffer()) this.hurryIfUrgent();
       else this.abort();
     });
     if (this.mustBuffer()) this.resume();

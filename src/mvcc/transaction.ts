@@ -26,7 +26,7 @@ import { DeleteWork } from './delete.js';
 import type { StoreCalls } from './metrics.js';
 import type { LeasePort } from './ports.js';
 import { executePut, refusePut } from './put.js';
-import { RangeWork, rangeSingle, TAG_KVS } from './range.js';
+import { isPageable, type RangeView, RangeWork, rangeSingle, TAG_KVS } from './range.js';
 import type { RecordSource } from './record-source.js';
 import { translateRecord } from './record-translation.js';
 import type { Progress, Slice, Work } from './work.js';
@@ -35,6 +35,8 @@ import type { Writer } from './writer.js';
 /** The cost (base/cost.ts) of a comparison or an operation, and of a put. */
 const OPERATION_UNITS = 16;
 const PUT_UNITS = 56;
+/** A record is replaced only once, so no burst can multiply it. This much of them is always returned. */
+const REPLACED_BYTES_FREE = 4 * 1_048_576;
 
 /** The state that a transaction begins with. */
 export interface TxnView {
@@ -88,7 +90,7 @@ export class TxnWork implements Work {
   /** Beside those of the writer: comparisons and checks; without one, everything. */
   readonly calls: StoreCalls = { ranges: 0, puts: 0, deletes: 0, putBytes: 0 };
 
-  /** A delete has left records to a tail. */
+  /** An operation has left records to a tail. */
   hasRest = false;
 
   private phase: Phase = 'compare';
@@ -107,10 +109,12 @@ export class TxnWork implements Work {
   private stepAt = 0;
   /** The long operation under way. */
   private range: RangeWork | undefined;
+  private isRangeDeferred = false;
   private deletion: DeleteWork | undefined;
   /** The records of the finished operations: all of them, and those of the largest one. */
   private totalBytes = 0;
   private largestBytes = 0;
+  private replacedBytes = 0;
   private isDiscarded = false;
 
   constructor(
@@ -299,57 +303,65 @@ export class TxnWork implements Work {
     const revision = request.revision > 0 ? request.revision : headerRevision;
     const space = this.view.response?.space;
     const view = { revision, headerRevision, tag: TAG_KVS, counts: true, space };
-    if (request.rangeEnd === '') {
-      calls.ranges++;
+    if (this.range === undefined) calls.ranges++;
+    if (this.range === undefined && request.rangeEnd === '') {
       const result = rangeSingle(this.source, request, view);
-      this.add(node, result, result.kvsBytes);
-      return 'done';
+      if (!this.defers(request, view, result.kvsBytes)) {
+        this.add(node, result, result.kvsBytes);
+        return 'done';
+      }
     }
-    if (this.range === undefined) {
-      calls.ranges++;
-      this.range = new RangeWork(this.source, request, view);
-    }
+    this.range ??= new RangeWork(this.source, request, view);
     const { range } = this;
     const progress = range.run(slice);
+    if (this.defers(request, view, range.heldBytes)) return 'again';
     if (progress !== 'done' && this.mayGrow(range.heldBytes)) return progress;
     this.range = undefined;
-    const result = progress === 'done' ? range.result() : emptyRange(headerRevision);
-    this.add(node, result, result.kvsBytes);
+    this.isRangeDeferred = false;
+    if (progress !== 'done') return 'done';
+    const result = range.result();
+    this.hasRest ||= range.hasMore;
+    this.add(node, range.hasMore ? { ...result, rest: range } : result, range.heldBytes);
     return 'done';
   }
 
+  /** Restarts a range that does not fit, so that it is only measured now, and read by a tail. */
+  private defers(request: RangeRequest, view: RangeView, recordBytes: number): boolean {
+    const { writer } = this;
+    if (writer === undefined || this.isRangeDeferred || this.fits(recordBytes)) return false;
+    const hasTail = this.view.response?.headBytes !== undefined;
+    if (!hasTail || request.revision > 0 || !isPageable(request)) return false;
+    this.range = new RangeWork(this.source, request, { ...view, tailRevision: writer.main - 1 }, 0);
+    this.isRangeDeferred = true;
+    return true;
+  }
+
   private add(node: TxnNode, result: OpResult, recordBytes: number): void {
-    if (recordBytes > 0 && !this.mayGrow(recordBytes)) {
-      node.responses.push(withoutRecords(result));
-      return;
-    }
+    if (result.kind !== 'range') this.replacedBytes += recordBytes;
+    const isFree = result.kind !== 'range' && this.replacedBytes <= REPLACED_BYTES_FREE;
+    if (!isFree && !this.mayGrow(recordBytes)) return;
     node.responses.push(result);
     this.totalBytes += recordBytes;
     this.largestBytes = Math.max(this.largestBytes, recordBytes);
   }
 
-  /** If the response may not take these records, it loses all. The writes continue. */
-  private mayGrow(recordBytes: number): boolean {
+  private fits(recordBytes: number): boolean {
     const allows = this.view.response?.allows;
-    const largestBytes = Math.max(this.largestBytes, recordBytes);
-    if (allows === undefined || allows(this.totalBytes + recordBytes, largestBytes)) return true;
+    if (allows === undefined || recordBytes === 0) return true;
+    return allows(this.totalBytes + recordBytes, Math.max(this.largestBytes, recordBytes));
+  }
+
+  /** If the response may not take these records, it is discarded. The writes continue. */
+  private mayGrow(recordBytes: number): boolean {
+    if (this.fits(recordBytes)) return true;
     this.isDiscarded = true;
-    for (const { responses } of this.nodes)
-      for (const [i, result] of responses.entries()) responses[i] = withoutRecords(result);
+    for (const node of this.nodes) node.responses.length = 0;
     return false;
   }
 }
 
 function emptyRange(revision: Revision): RangeResult {
   return { kind: 'range', revision, count: 0, more: false, kvsCount: 0, kvs: [], kvsBytes: 0 };
-}
-
-function withoutRecords(result: OpResult): OpResult {
-  if (result.kind === 'range') return emptyRange(result.revision);
-  if (result.kind === 'put') return { ...result, prevKv: undefined };
-  if (result.kind !== 'delete-range') return result;
-  const { kind, revision, deleted } = result;
-  return { kind, revision, deleted, prevKvs: [], prevKvsBytes: 0 };
 }
 
 /** The operations of the chosen branches in the order of execution. */

@@ -6,6 +6,7 @@ import { grpcFields } from '../../test/doubles/raw-http2.js';
 import { RpcWorld } from '../../test/doubles/rpc-world.js';
 import { callLocally } from './grpc/local-call.js';
 import { Flows, RequestBudget } from './request-budget.js';
+import { CallBudgets } from './share.js';
 
 const MIB = 1_048_576;
 const WAIT = '/test.Test/Wait';
@@ -80,4 +81,21 @@ test('local calls have a flow for each connection too', () => {
     return waitingCount;
   });
   assert.deepEqual(counts, [80, 96]);
+});
+
+test("a tenant's burst leaves a small call to its other connection", () => {
+  const world = new RpcWorld();
+  const share = new CallBudgets({ heldRequestsBytes: 160 * 4096 }).newShare();
+  const admitted = [];
+  world.methods.unary(WAIT, (call, request) => {
+    call.chargeTo(share);
+    if (!call.isOver()) admitted.push(request.length);
+  });
+  const [flood, small, large] = [0, 1, 2].map(() => world.raw().open());
+  for (let i = 0; i < 100; i++) flood.call(1 + 2 * i, WAIT, '');
+  world.settle();
+  for (const id of [1, 3]) small.call(id, WAIT, 'v'.repeat(1024));
+  large.call(1, WAIT, 'v'.repeat(1025));
+  world.settle();
+  assert.deepEqual(admitted, [...Array(40).fill(0), 1024]);
 });

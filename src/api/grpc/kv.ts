@@ -43,7 +43,6 @@ import {
 import { RequestKind } from '../../wire/internal-raft-request.js';
 import { answer, endWithCall, goOnIfRoom } from './answers.js';
 import { callerRefusal, hasAged, identityOf, writeFor, userOf } from './callers.js';
-import { planReread } from '../discarded-records.js';
 import { putsAfterOpenDelete } from './duplicate-keys.js';
 import type { Handlers } from './handlers.js';
 import { headerOnly } from './headers.js';
@@ -73,6 +72,9 @@ const PUT_AFTER_OPEN_DELETE = etcdError(
   Code.invalidArgument,
   `${Errors.duplicateKey.message}: a put follows a delete from a key onwards, which corrupts Go etcd members, and not every member is known to be etcd-ts`,
 );
+
+/** A tail reads its first page once it is sent, so it waits at the gate. A larger head must count as unread. */
+const WAITING_HEAD_BYTES_MAX = 65_536;
 
 /** Estimates the size of the records that a write returns. */
 type Measure = (store: Store) => number;
@@ -350,8 +352,6 @@ class KvService {
     writeFor(this.server, call, { kind, bytes, response }, (outcome) => {
       if (outcome === Errors.userEmpty) call.fail(this.refusalOfStranger(kind, bytes));
       else if (isEtcdError(outcome)) call.fail(outcome);
-      else if (outcome.kind === 'txn' && outcome.isDiscarded)
-        this.reread(unprobed ?? decodeTxnRequest(bytes), removeProbes(outcome, unprobed), call);
       else this.respond(outcome, call, unprobed);
     });
   }
@@ -371,30 +371,13 @@ class KvService {
       answer(call, encodePutResponse(result, this.server.header(outcome.revision), this.arena));
     } else if (outcome.kind === 'delete-range') this.respondWithRecords(outcome, call);
     else if (outcome.kind !== 'txn') fail('a key-value request must return a key-value result');
-    else this.respondWithRecords(removeProbes(outcome, unprobed), call);
-  }
-
-  /** Every error says that the Txn was applied. Its permissions were checked then. */
-  private reread(request: TxnRequest, applied: TxnResult, call: ServerCall): void {
-    const failWith = (cause?: EtcdError): void =>
-      call.fail(discardedError(applied, this.server.options, cause));
-    const plan = planReread(request, applied);
-    const read = (): void => {
-      if (plan === undefined || !this.server.isRunning()) failWith();
-      else if (this.largeReads.hasRoom(call, read))
-        this.largeReads.readTxn(call, plan.request, read, (result) => {
-          if (isEtcdError(result)) failWith(result);
-          else this.respondWithRecords(plan.complete(result), call);
-        });
-    };
-    call.release?.();
-    // Not from within the apply loop.
-    endWithCall(call, this.server.host.timers.after(0, read));
+    else if (outcome.isDiscarded) call.fail(discardedError(outcome, this.server.options));
+    else this.respondWithRecords(unprobed ? removeProbes(outcome, unprobed) : outcome, call);
   }
 
   private respondWithRecords(result: DeleteResult | TxnResult, call: ServerCall): void {
     const header = this.server.header(result.revision);
-    if (result.tailOwner === undefined) {
+    if (result.openTail === undefined) {
       const chunks =
         result.kind === 'txn'
           ? encodeTxnResponse(result, header, this.arena)
@@ -403,12 +386,16 @@ class KvService {
       return;
     }
     const { head, parts } = encodeWithTail(result, header);
-    const tail = result.tailOwner.openTail(parts, result.revision - 1, tailOptions(call));
+    const tail = result.openTail(parts, tailOptions(call));
     const error = unsendableError(result, sizeOf(head) + tail.sizeBytes);
-    if (error === undefined) call.respondChunks(head, tail);
-    else {
+    if (error !== undefined) {
       tail.cancel();
       call.fail(error);
+    } else if (call.isOver() || call.hasRoom() || sizeOf(head) > WAITING_HEAD_BYTES_MAX) {
+      call.respondChunks(head, tail);
+    } else {
+      endWithCall(call, tail);
+      call.whenRoom(() => call.respondChunks(head, tail));
     }
   }
 
@@ -421,7 +408,11 @@ class KvService {
   private readTxn(request: TxnRequest, call: ServerCall, isFetched = false): void {
     const { largeReads } = this;
     const again = (): void => this.readTxn(request, call, isFetched);
-    if (!largeReads.hasRoom(call, again)) return;
+    if (!call.hasRoom()) {
+      largeReads.release(call);
+      call.whenRoom(again);
+      return;
+    }
     const { state } = this.server;
     const refusal = (reader: Identity): Refusal => txnRefusal(state, reader, request);
     const who = state.auth.isEnabled ? this.reader(call, refusal) : NOBODY;
@@ -436,12 +427,18 @@ class KvService {
     }
     const { times } = this.server.requests;
     const sinceUs = times.nowUs();
-    largeReads.readTxn(call, request, again, (result) => {
+    const attempt = largeReads.begin(call, again);
+    if (attempt === undefined) return;
+    const respond = (result: TxnResult | EtcdError): void => {
       times.ended(READONLY_TXN, !isEtcdError(result), sinceUs, call.origin);
+      largeReads.release(call);
       if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
       else if (isEtcdError(result)) call.fail(result);
+      else if (result.isDiscarded) attempt.retryOrFail();
       else answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
-    });
+    };
+    const work = state.store.readOnlyTxn(request, respond, attempt);
+    if (work !== undefined) largeReads.goOnIfRoom(call, work, again);
   }
 
   private afterBarrier(isLocal: boolean, call: ServerCall, run: () => void): void {

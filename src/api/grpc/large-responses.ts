@@ -6,15 +6,15 @@
 //   progress share an eighth of that budget, and only one at a time may exceed it or RANGE_HEAD_BYTES.
 //   The others discard their work, once, and start again one after the other as the budget allows.
 // - A committed transaction must be applied in full, as on every other member. If its response is
-//   too large beside those that its client has not read, the records are discarded and read again later.
+//   too large, also counting those that its client has not read, its ranges are left to a tail. Only
+//   if that is impossible, the response is discarded.
 
-import { Code, type EtcdError, Errors, etcdError, isEtcdError } from '../../base/errors.js';
+import { Code, type EtcdError, Errors, etcdError } from '../../base/errors.js';
 import { RANGE_HEAD_BYTES, SEND_BYTES_MAX } from '../../base/limits.js';
 import type { DeleteResult, ResponseOptions, TxnResult } from '../../mvcc/answers.js';
 import type { TailOptions } from '../../mvcc/tail.js';
 import type { Pending } from '../../mvcc/work.js';
 import type { ServerCall } from '../../rpc/server-call.js';
-import type { TxnRequest } from '../../wire/gen/etcdserverpb.js';
 import type { MemberView } from '../server-views.js';
 import { goOnIfRoom } from './answers.js';
 
@@ -78,14 +78,8 @@ export function tailOptions(call: ServerCall): TailOptions {
   return { account: call.origin, mayBuffer: () => !isBudgetSpent(call) };
 }
 
-/** The records of an applied Txn could not be read again, for this reason. */
-export function discardedError(result: TxnResult, budgets: Budgets, cause?: EtcdError): EtcdError {
-  if (cause?.code === Code.resourceExhausted)
-    return appliedError(result, `exceeds ${limitText(budgets)}`);
-  return appliedError(
-    result,
-    'did not fit beside the unread responses, and is no longer in the history',
-  );
+export function discardedError(result: TxnResult, budgets: Budgets): EtcdError {
+  return appliedError(result, `and the unread responses before it exceed ${limitText(budgets)}`);
 }
 
 export function unsendableError(
@@ -119,7 +113,7 @@ function tooLargeError(budgets: Budgets, sizeBytes: number): EtcdError {
 /** One attempt at a read. */
 export interface ReadAttempt extends ResponseOptions {
   /** After the response was discarded: fails the call, or repeats it when it may be large. */
-  retryOrFail(fail?: (error: EtcdError) => void): void;
+  retryOrFail(): void;
 }
 
 export class LargeReads {
@@ -195,40 +189,14 @@ export class LargeReads {
         refusal = isTooLarge ? tooLargeError(options, totalBytes) : undefined;
         return !isTooLarge && this.mayHold(call, totalBytes);
       },
-      retryOrFail: (fail = (error) => call.fail(error)) => {
-        if (refusal !== undefined) return fail(refusal);
+      retryOrFail: () => {
+        if (refusal !== undefined) return call.fail(refusal);
         this.deferred.add(call);
         // Other reads need its place, because it may wait for as long as its client does not read.
         call.release?.();
         this.server.host.timers.after(0, () => this.restart(call, again));
       },
     };
-  }
-
-  /** If the client has too many unread responses, `again` runs once it has read some. */
-  hasRoom(call: ServerCall, again: () => void): boolean {
-    if (call.hasRoom()) return true;
-    this.release(call);
-    call.whenRoom(again);
-    return false;
-  }
-
-  /** Ends with `done`, or with `again` if the read has to start over. */
-  readTxn(
-    call: ServerCall,
-    request: TxnRequest,
-    again: () => void,
-    done: (result: TxnResult | EtcdError) => void,
-  ): void {
-    const attempt = this.begin(call, again);
-    if (attempt === undefined) return;
-    const respond = (result: TxnResult | EtcdError): void => {
-      this.release(call);
-      if (!isEtcdError(result) && result.isDiscarded) attempt.retryOrFail(done);
-      else done(result);
-    };
-    const work = this.server.state.store.readOnlyTxn(request, respond, attempt);
-    if (work !== undefined) this.goOnIfRoom(call, work, again);
   }
 
   private mayHold(call: ServerCall, sizeBytes: number): boolean {

@@ -13,6 +13,7 @@ import {
   type RejectionReason,
   type StatusCode,
 } from '../../base/errors.js';
+import { SMALL_REQUEST_BYTES } from '../../base/limits.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { DEADLINE_EXCEEDED } from '../../wire/grpc-request.js';
 import type { AnswerGate, GateCall, LaneName } from '../answer-gate.js';
@@ -163,7 +164,10 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
 
   chargeTo(share: CallShare): void {
     if (this.over || this.share !== undefined) return;
-    if (!share.requests.fits(this.chargedBytes)) {
+    // As in the request budget, a flow's first small call passes the burst of another.
+    const isFirst = this.flow?.bytes === this.chargedBytes;
+    const isSmall = (this.request?.length ?? 0) <= SMALL_REQUEST_BYTES;
+    if (!(isFirst && isSmall) && !share.requests.fits(this.chargedBytes)) {
       this.fail(Errors.tooManyRequests);
       return;
     }

@@ -210,7 +210,7 @@ test('a transaction that reads one value thousands of times gets a clear error',
   const { member, root, a, call, growthMib, tokenOf } = await start(t);
   const nested = txnOf(64, { requestTxn: txnOf(63, read({ key: 'k0' })) });
   nested.success.push(pb.newRequestOp({ requestPut: pb.newPutRequest({ key: 'after' }) }));
-  const applied = /the txn was applied \(revision \d+, succeeded true\).* exceed 256 MiB/;
+  const applied = /the txn was applied \(revision \d+, succeeded true\).* exceeds gRPC's limit/;
   const mib = await growthMib(async () => {
     for (const [user, client] of [
       ['root', root],

@@ -217,11 +217,25 @@ test('a v2 watcher gets one event for a large directory', OPTIONS, async (t) => 
   assert.equal((await secondLine(watch)).node.key, '/next');
 });
 
+test('the ranges of a write that exceed the limit are read as the gateway sends them', async (t) => {
+  const member = await startServer(t, { flags: ['--max-txn-ops=300'] });
+  const client = connect(t, member);
+  await client.kv.put('k', Buffer.alloc(1e6));
+  await client.kv.put('l', 'small');
+  const large = { request_range: { key: btoa('k') } };
+  const limited = { request_range: { key: btoa('k'), range_end: btoa('m'), limit: 1 } };
+  const success = [...new Array(270).fill(large), limited, { request_put: { key: btoa('k') } }];
+  const { responses } = await (await post(member, 'kv/txn', { success })).json();
+  const { kvs, more, count } = responses[270].response_range;
+  assert.deepEqual([responses.length, more, count, kvs[0].mod_revision], [272, true, '2', '2']);
+  assert.equal(kvs[0].value, Buffer.alloc(1e6).toString('base64'));
+});
+
 test('an applied write whose response is too large gets a status that is not retried', async (t) => {
   const member = await startServer(t, { flags: ['--max-txn-ops=300'] });
   const client = connect(t, member);
   await client.kv.put('k', Buffer.alloc(1e6));
-  const reads = new Array(299).fill({ request_range: { key: btoa('k') } });
+  const reads = new Array(299).fill({ request_range: { key: btoa('k'), revision: 2 } });
   const success = [...reads, { request_put: { key: btoa('written') } }];
   const response = await post(member, 'kv/txn', { success });
   const { code, message } = await response.json();

@@ -73,23 +73,39 @@ for (const [name, write] of Object.entries({
   });
 }
 
-test('transactions return a key that has grown while they waited', { skip }, async (t) => {
-  const member = await startServer(t);
-  const { kv } = connect(t, member);
-  await kv.put({ key: 'shared', value: 'small' });
-  await slowWal(t, member, 1000);
-  const grown = kv.put({ key: 'shared', value: MEGABYTE });
-  await new Promise((resolve) => setTimeout(resolve, 300));
-  const txn = async (i) => {
-    const success = [{ requestPut: { key: `k${i}` } }, { requestRange: { key: 'shared' } }];
-    const { header, responses } = await kv.txn({ success });
-    const [{ modRevision, value }] = responses[1].responseRange.kvs;
-    const isNew = header.revision > (await grown).header.revision;
-    assert.equal(modRevision === (await grown).header.revision, isNew);
-    assert.ok(Buffer.from(value).equals(isNew ? MEGABYTE : Buffer.from('small')));
-  };
-  await Promise.all(times(600, txn));
-});
+for (const [name, { before, after, rangeEnd }] of Object.entries({
+  'a key': { before: 'k' },
+  'a range that they write before and after': { before: 'sa', after: 'sz', rangeEnd: 't' },
+})) {
+  test(`transactions return ${name}, grown while they waited and then compacted`, {
+    skip,
+  }, async (t) => {
+    const member = await startServer(t);
+    const [{ kv }, other] = times(2, () => connect(t, member));
+    await kv.put({ key: 'shared', value: 'small' });
+    await slowWal(t, member, 1000);
+    const grown = kv.put({ key: 'shared', value: MEGABYTE });
+    await new Promise((resolve) => setTimeout(resolve, 300));
+    const txn = async () => {
+      const read = { requestRange: { key: rangeEnd ? 's' : 'shared', rangeEnd } };
+      const last = { requestPut: { key: after ?? 'other' } };
+      const { header, responses } = await kv.txn({
+        success: [{ requestPut: { key: before } }, read, last],
+      });
+      const { kvs, count } = responses[1].responseRange;
+      const { modRevision, value } = kvs.find(({ key }) => key === 'shared');
+      const isNew = header.revision > (await grown).header.revision;
+      assert.deepEqual([modRevision === (await grown).header.revision, count], [isNew, kvs.length]);
+      assert.ok(Buffer.from(value).equals(isNew ? MEGABYTE : Buffer.from('small')));
+      if (rangeEnd) assert.equal(kvs[0].modRevision, header.revision);
+      if (after) assert.ok(kvs.slice(1).every((one) => one.modRevision < header.revision));
+    };
+    const results = times(600, txn);
+    await Promise.race(results);
+    const { header } = await other.kv.range({ key: 'none' });
+    await Promise.all([...results, other.kv.compact({ revision: header.revision })]);
+  });
+}
 
 test('the client gets 1 MB from Go etcd 600 times at once', { skip: withoutGo }, async (t) => {
   const { kv } = connect(t, await startServer(t, { binary: GO_ETCD }));
