@@ -26,12 +26,10 @@ const SUITES: Readonly<Record<string, string>> = {
   replicas: 'read replicas',
   tenants: 'latency beside a noisy tenant',
   'access-file': 'etcdctl auth apply for 1,000 users',
-  counters: 'increments of one key',
   backup: 'continuous backup',
   'traffic-cost': 'the cost that etcdctl top estimates, against CPU time',
   'small-host': 'a low memory limit, and logins beside busy programs',
   soak: 'real clients on long-lived connections, for half an hour',
-  du: 'key usage scans',
   console: 'the web console on a large database',
   client: 'the client library beside the last release and etcd3',
 };

@@ -1,15 +1,11 @@
 // `npm run bench -- watch --peer PATH_OF_ETCD`: many watchers and leases on our server and on the
 // real etcd in turn, each scene on a server of its own. Nothing here fails on time, but a lost, a
 // doubled or a misplaced event ends the bench.
-//
-//   --auth-cost ROUNDS    instead, measures what the authorization of watchers costs (watch-auth.ts)
 
 import { createNodeHost } from '../../src/host/node/node-host.js';
-import { parseCount } from '../../test/harness/run-settings.js';
 import { parseFlags } from '../load/command-line.js';
 import type { Marks } from '../load/figures-table.js';
 import { onServer, runScenes, SCENE_OPTIONS } from '../load/scene-bench.js';
-import { printAuthCost } from './watch-auth.js';
 import { fanOut, flow, idle, leases, rangeStream, type Scene, stalled } from './watch-scenes.js';
 
 /** A million keys, twice, are more than the 2 GiB that etcd takes by itself. */
@@ -46,8 +42,6 @@ const scenes = Object.entries(SCENES).map(([name, scene]) => [
   name,
   onServer(FLAGS, async (server) => ({ [name]: await scene(server, host) })),
 ]);
-const { values } = parseFlags({ options: { ...SCENE_OPTIONS, 'auth-cost': { type: 'string' } } });
-const rounds = values['auth-cost'];
-if (rounds !== undefined) await printAuthCost(host, parseCount('--auth-cost', rounds), values);
-else await runScenes({ scenes: Object.fromEntries(scenes), marks: MARKS }, values);
+const { values } = parseFlags({ options: SCENE_OPTIONS });
+await runScenes({ scenes: Object.fromEntries(scenes), marks: MARKS }, values);
 host.close();

@@ -139,6 +139,11 @@ function watchers(keyBytes: number): Workload {
   };
 }
 
+async function increments(stage: Stage): Promise<Usage> {
+  const member = await stage.member();
+  return warmUsageOf(member, () => repeat(stage.size, 50, () => member.client.kv.increment('n')));
+}
+
 function besideItself(name: string, run: Workload): Baseline {
   return { name, programs: 'etcd-ts', run };
 }
@@ -168,6 +173,12 @@ export const GRPC_ROWS: readonly Row[] = [
       'connect-tls': { run: connections(false), size: [200, 'connections'], target: 1.3 },
       'connect-mutual-tls': { run: connections(true), size: [200, 'connections'], target: 1.3 },
       'put-auth': { run: load(PUT, withRole) },
+      'watch-auth': { run: load(WATCH, withRole), size: [500, 'puts to 100 watchers'] },
+      increment: {
+        run: increments,
+        size: [100, 'increments of one key'],
+        baseline: besideGo('STM', load(['stm', '--txn-wr-percent=100'])),
+      },
       'put-tenant': {
         run: load(PUT, withTenant),
         baseline: besideGo('put with a role', load(PUT, withRole)),

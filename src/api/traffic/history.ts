@@ -37,7 +37,7 @@ export class TrafficHistory {
     this.slot = newSpan(startUs);
   }
 
-  /** HOT: bench/suites/traffic. */
+  /** HOT: bench/wide grpc/put-accounting. */
   advance(nowUs: number): void {
     if (nowUs - this.second.startUs >= SECOND_US) this.openSecond(nowUs);
   }

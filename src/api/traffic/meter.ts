@@ -36,7 +36,7 @@ export class TrafficMeter implements CallMeter<CallOrigin> {
     this.history = new TrafficHistory(this.adjustedUs);
   }
 
-  /** HOT: bench/suites/traffic. */
+  /** HOT: bench/wide grpc/put-accounting. */
   ended(call: CallOrigin, code: StatusCode, nowUs: number): void {
     const sentBytes = call.isStream ? 0 : call.answerBytes;
     const scale = this.scaleOf((call.request?.length ?? 0) + sentBytes, call.workUnits, nowUs);

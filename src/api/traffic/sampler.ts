@@ -20,7 +20,7 @@ export class Sampler {
   /** Xorshift. A fixed stride would miss periodic clients, and the host's source costs more. */
   private random = 0x2545f491;
 
-  /** HOT: bench/suites/traffic. Returns the number of requests that this one stands for, or 0. */
+  /** HOT: bench/wide grpc/put-accounting. Returns the number of requests that this one stands for, or 0. */
   scaleOf(sizeBytes: number, workUnits = 0): number {
     this.offered++;
     const weight = 1 + sizeBytes / REQUEST_BYTES + workUnits / REQUEST_UNITS;

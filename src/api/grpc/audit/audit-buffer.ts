@@ -1,4 +1,4 @@
-// Collects audit lines as bytes. HOT: bench/suites/audit. Joining strings for each put cost more than
+// Collects audit lines as bytes. HOT: bench/wide grpc/put-audit. Joining strings for each put cost more than
 // a tenth of its CPU time.
 
 import { utf8 } from '../../../base/bytes.js';

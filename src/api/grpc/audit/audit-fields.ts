@@ -62,7 +62,7 @@ export function recordedField({ name, kind }: FieldDescription, value: unknown):
   return scalarField(RENAMED[name] ?? name, value, kind === 'key');
 }
 
-/** HOT: bench/suites/audit. The same as `RequestFields` of a PutRequest, without decoding its value. */
+/** HOT: bench/wide grpc/put-audit. The same as `RequestFields` of a PutRequest, without decoding its value. */
 export function addPutFields(buffer: AuditBuffer, request: Uint8Array): void {
   const reader = new Reader(request);
   let key: Uint8Array | undefined;

@@ -92,7 +92,7 @@ export class AuditLog {
     this.rejected = new RejectionLimit(host, (members) => this.writeSummary(members));
   }
 
-  /** HOT: bench/suites/audit. */
+  /** HOT: bench/wide grpc/put-audit. */
   record(entry: AuditEntry, status: GrpcStatus, isRejected: boolean): void {
     if (!this.sink.hasCapacity('other') && (isRejected || !isChangeEntry(entry))) {
       this.sink.dropLine();

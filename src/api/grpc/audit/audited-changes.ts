@@ -10,7 +10,7 @@ export const AUDIT_LOG_FULL = etcdError(
   'etcdserver: this member refuses changes until it can write its audit log; free disk space for --audit-log, or restart the reader of its pipe',
 );
 
-/** HOT: bench/suites/audit. It does not decode the request, so every Txn counts. */
+/** HOT: bench/wide grpc/put-audit. It does not decode the request, so every Txn counts. */
 export function mayChange(method: MethodRecord): boolean {
   return !method.serverStreaming && method.changesNothing !== true;
 }
