@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { boltBackends } from '../../test/doubles/bolt-backends.js';
 import { put, txn } from '../../test/doubles/mvcc-requests.js';
 import { MvccWorld } from '../../test/doubles/mvcc-world.js';
+import { WatchClient } from '../../test/doubles/watch-client.js';
 import { SEED } from '../../test/harness/run-settings.js';
 import { concatBytes, fromLatin1, latin1 } from '../base/bytes.js';
 import { createPrng } from '../host/prng.js';
@@ -14,6 +15,8 @@ import { crc32c } from '../base/crc32c.js';
 import { encodeRevision } from '../storage/revision-key.js';
 import { RecordHash } from './hash.js';
 import { KeyValueFields } from './key-value.js';
+import { WatchFeed } from './watch/watch.js';
+import { WatchVariant } from './watch/watchers.js';
 
 test('an unsent response keeps its bytes while the pages are freed and reused', () => {
   const random = createPrng(1);
@@ -38,6 +41,28 @@ test('an unsent response keeps its bytes while the pages are freed and reused', 
       expected,
     );
   }
+});
+
+test('a walk through small and large changes reads their previous values', () => {
+  const random = createPrng(SEED);
+  const world = new MvccWorld(boltBackends());
+  const feed = new WatchFeed({ timers: world.time, jobs: world.jobs }, world.store);
+  const client = new WatchClient(feed);
+  const model = new Map();
+  const expected = [];
+  for (let revision = 2; revision < 600; revision++) {
+    const isLarge = revision % 20 === 0;
+    const key = isLarge ? `large${random.below(5)}` : `k${random.below(20)}`;
+    const value = ''.padEnd(isLarge ? 5000 : 100, `${revision}.`);
+    const previous = model.has(key) ? ` (was ${model.get(key)})` : '';
+    expected.push(`${revision} put ${key}=${value}${previous}`);
+    model.set(key, value);
+    world.put(key, value);
+  }
+  world.commit();
+  const watcher = client.watch('k', { rangeEnd: 'm', start: 1, variant: WatchVariant.prevKv });
+  world.time.settle();
+  assert.deepEqual(client.of(watcher).events, expected);
 });
 
 test('a repeated list neither reads nor copies the values again', () => {

@@ -381,10 +381,14 @@ export class Store {
     return readRecord(this.source, id, isLarge);
   }
 
-  /** Published changes from `from` on, as stored; a record is valid this turn only. */
+  /**
+   * Published changes from `from` on, as stored; a record is valid this turn only. With `isOnePass`,
+   * its page stays uncached, and it is valid only during its visit.
+   */
   scanChanges(
     from: { readonly main: Revision; readonly sub: number },
     visit: (main: Revision, sub: number, isDelete: boolean, record: Uint8Array) => boolean,
+    isOnePass = false,
   ): void {
     const end = { main: this.currentRevision + 1, sub: 0 };
     const { source } = this;
@@ -392,7 +396,7 @@ export class Store {
       if (main >= this.compactRevision) verifyChange(source, { main, sub }, record);
       return visit(main, sub, isDelete, record);
     };
-    source.backend.scanRevisions(from, end, source.isUnverified ? verifying : visit);
+    source.backend.scanRevisions(from, end, source.isUnverified ? verifying : visit, isOnePass);
   }
 
   /** Brings the changes of `count` revisions into memory; `done` in a later event. */

@@ -187,7 +187,7 @@ export class CatchUp {
     let isFull = false;
     const isPrepared = this.preparedCount > 0;
     const from = { main: this.main, sub: this.sub };
-    this.options.store.scanChanges(from, (main, sub, isDelete, record) => {
+    const visit = (main: Revision, sub: number, isDelete: boolean, record: Uint8Array): boolean => {
       if (main !== this.main) {
         isFull = this.isBatchFull(main) || this.mustFetch(main, newest);
         this.main = main;
@@ -205,7 +205,9 @@ export class CatchUp {
       const readBytes = Math.max(record.length, this.gatheredBytes - beforeBytes);
       isOver = slice.isOverWith(VISITS_PER_CHANGE, readBytes);
       return !isOver;
-    });
+    };
+    // Each record is copied into its event, so a copy of its page in the cache would be wasted.
+    this.options.store.scanChanges(from, visit, true);
     if (isOver) return false;
     if (!isFull) {
       this.main = newest + 1;

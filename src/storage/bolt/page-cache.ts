@@ -89,7 +89,8 @@ export class PageCache {
 
   /** Reused: optimized code gave each new literal an outdated shape, which V8 had to migrate. */
   private readonly checked: { -readonly [Field in keyof PagePlace]: PagePlace[Field] };
-  private window: ScanWindow | undefined = undefined;
+  /** One for scans and one for lookups, because the visitor of a scan may look up another record. */
+  private readonly windows: (ScanWindow | undefined)[] = [undefined, undefined];
   private readonly bigPages = new OverflowPages();
   /** The overflow page that was located last. */
   private lastBig: OverflowPage | undefined = undefined;
@@ -131,18 +132,20 @@ export class PageCache {
     }
   }
 
-  /** Like `locate`, but an uncached leaf stays uncached, and is valid only until the next call. */
+  /** Like `locate`, but an uncached leaf stays uncached, and is valid only until the next call of its kind. */
   locateOnce(page: number, isLookup = false): void {
-    this.window ??= new ScanWindow(this.file, this.pageSizeBytes);
-    const { bytes, view } = this.window;
-    const base = this.isHere(page) ? -1 : this.window.load(page, isLookup);
+    const kind = Number(isLookup);
+    const window = this.windows[kind] ?? new ScanWindow(this.file, this.pageSizeBytes);
+    this.windows[kind] = window;
+    const { bytes, view } = window;
+    const base = this.isHere(page) ? -1 : window.load(page, isLookup);
     const span = base < 0 ? 0 : pageOverflow(view, base) + 1;
     if (base < 0 || page + span > this.pagesEnd || pageFlags(view, base) !== FLAG_LEAF) {
       this.locate(page);
       return;
     }
-    if (this.window.checkedPage !== page) this.check(page, view, base, span);
-    this.window.checkedPage = page;
+    if (window.checkedPage !== page) this.check(page, view, base, span);
+    window.checkedPage = page;
     this.pointAt(bytes, view, base);
   }
 
@@ -390,7 +393,7 @@ export class PageCache {
     const slot = this.table[page] as number;
     assert(slot < 0, 'a placed page lies in the arena');
     this.table[page] = 0;
-    this.window?.invalidate();
+    for (const window of this.windows) window?.invalidate();
     // Pages with overflow have no frame; the next reader fetches them from the file.
     if (count > 1 || !this.keepsWritten) return;
     const frame = this.victim();

@@ -1,5 +1,5 @@
-// One reusable buffer for scans that see each page once, such as compaction and hashing. Reading
-// through it allocates nothing and leaves the page cache to clients.
+// One reusable buffer for scans that see each page once, such as compaction, hashing and a
+// watcher's catch-up. Reading through it allocates nothing and leaves the page cache to clients.
 
 import type { DiskFile } from '../../host/host.js';
 import { pageOverflow, viewOf } from './page.js';
