@@ -18,7 +18,7 @@ import {
   signCertificate,
 } from '../../wire/x509/own-certificate.js';
 import { isAutoTls, parseCertificate, parseKeyAndStart } from '../../wire/x509/x509.js';
-import { type PairPaths, type PemPair, readPair } from './tls-files.js';
+import { type PairPaths, type PemPair, WatchedPair } from './tls-files.js';
 
 export interface SelfSignedOptions {
   /** `<data-dir>/fixtures/client`, or `peer`. */
@@ -42,6 +42,7 @@ export class SelfSigned {
   private readonly ports: SelfSignedPorts;
   private readonly options: SelfSignedOptions;
   readonly paths: PairPaths;
+  private readonly files: WatchedPair;
   /** Not in files yet. */
   private made: PemPair | undefined = undefined;
   /** Serves in place of the file's text, until that changes. */
@@ -54,6 +55,7 @@ export class SelfSigned {
     this.ports = ports;
     this.options = options;
     this.paths = { certPath: `${folder}/cert.pem`, keyPath: `${folder}/key.pem` };
+    this.files = new WatchedPair(ports.host, this.paths);
     const { certPath, keyPath } = this.paths;
     const isKept = disk.stat(certPath) !== undefined && disk.stat(keyPath) !== undefined;
     if (!isKept) this.made = this.make();
@@ -61,7 +63,7 @@ export class SelfSigned {
 
   read(): PemPair | string {
     if (this.made !== undefined) return this.made;
-    const pair = readPair(this.ports.host.disk, this.paths);
+    const pair = this.files.read();
     if (typeof pair === 'string') return pair;
     if (this.renewal?.replaces !== pair.certificatePem) this.renewal = undefined;
     const current = { ...pair, certificatePem: this.renewal?.pem ?? pair.certificatePem };

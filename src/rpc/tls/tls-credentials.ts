@@ -1,7 +1,7 @@
 // What one side of a member (towards clients, or towards the other members) shows for TLS, and whom
 // it trusts: from files that may be replaced while the member runs.
 //
-// Files are read for each handshake. While their bytes are the same the same object is answered,
+// Each handshake checks the files. While their bytes are the same the same object is answered,
 // and what it comes to is made once. Files that do not fit together are being replaced just now, or
 // by mistake: until they do, the former ones serve on, and the log says so once. Only at the start
 // there are no former ones: then `complaint` keeps the member from starting.
@@ -29,7 +29,7 @@ import { SelfSigned, type SelfSignedOptions } from './self-signed.js';
 import type { Peer } from '../server-call.js';
 import { namesOf, serverComplaint } from './server-name.js';
 import { opensslCiphers } from './tls-ciphers.js';
-import { namingPair, type PairPaths, type PemPair, readPair } from './tls-files.js';
+import { namingPair, type PairPaths, type PemPair, WatchedPair } from './tls-files.js';
 import { VolumeProbe } from './volume-probe.js';
 
 /** What the flags of one side say; an empty text is none. */
@@ -79,6 +79,8 @@ export class TlsCredentials {
   private readonly ports: TlsPorts;
   private readonly options: TlsFileOptions;
   private readonly selfSigned: SelfSigned | undefined;
+  private readonly serverPair: WatchedPair;
+  private readonly clientPair: WatchedPair | undefined;
   private readonly cas: CaFile;
   private readonly crl: CrlFile | undefined;
   /** By protocols, and by whom we call: as many as there are listeners and members. */
@@ -100,6 +102,9 @@ export class TlsCredentials {
     this.age = new CertificateAge({ clock: ports.host.clock, log: ports.log });
     this.selfSigned = selfSigned && new SelfSigned(ports, selfSigned);
     const { host, log } = ports;
+    const clientPaths = this.clientPaths();
+    this.serverPair = new WatchedPair(host, options);
+    this.clientPair = clientPaths && new WatchedPair(host, clientPaths);
     this.cas = new CaFile(ports, options.trustedCaPath, options.separateFrom);
     const readOwnChain = (): Uint8Array[] => this.readOwnChain();
     const readCas = (): Set<string> =>
@@ -255,18 +260,14 @@ export class TlsCredentials {
     if (certPath === '' || keyPath === '') {
       return `KeyFile and CertFile must both be present[key: ${keyPath}, cert: ${certPath}]`;
     }
-    return readPair(this.ports.host.disk, { certPath, keyPath });
+    return this.serverPair.read();
   }
 
   /** undefined: we show none. */
   private readClientPair(): PemPair | string | undefined {
-    const { certPath, keyPath, clientCertPath, clientKeyPath } = this.options;
     if (this.selfSigned !== undefined) return this.selfSigned.read();
-    const { disk } = this.ports.host;
-    if (clientCertPath !== '' && clientKeyPath !== '') {
-      return readPair(disk, { certPath: clientCertPath, keyPath: clientKeyPath });
-    }
-    return certPath === '' ? undefined : readPair(disk, { certPath, keyPath });
+    if (this.clientPair !== undefined) return this.clientPair.read();
+    return this.options.certPath === '' ? undefined : this.serverPair.read();
   }
 
   private shared(

@@ -48,16 +48,35 @@ function readText(disk: Disk, path: string): FileText | string {
   }
 }
 
-export function readPair(disk: Disk, { certPath, keyPath }: PairPaths): PemPair | string {
-  const certificate = readText(disk, certPath);
-  if (typeof certificate === 'string') return certificate;
-  const key = readText(disk, keyPath);
-  if (typeof key === 'string') return key;
-  const encrypted = encryptedKeyError(key.text, keyPath);
-  if (encrypted !== undefined) return `tls: ${encrypted}`;
-  const complaint = pairComplaint(certificate.text, key.text);
-  if (complaint !== undefined) return `${complaint} (certificate ${certPath}, key ${keyPath})`;
-  return { certificatePem: certificate.text, keyPem: key.text };
+/** A certificate file and its key file, which each handshake checks for changes. */
+export class WatchedPair {
+  private readonly paths: PairPaths;
+  private readonly certificate: WatchedFile<FileText>;
+  private readonly key: WatchedFile<FileText>;
+  private valid: PemPair | undefined;
+
+  constructor(host: Pick<Host, 'disk' | 'clock'>, paths: PairPaths) {
+    this.paths = paths;
+    this.certificate = new WatchedFile(host, paths.certPath, (text) => ({ text }));
+    this.key = new WatchedFile(host, paths.keyPath, (text) => ({ text }));
+  }
+
+  /** A string is the error. */
+  read(): PemPair | string {
+    const { certPath, keyPath } = this.paths;
+    const certificate = this.certificate.read();
+    if (typeof certificate === 'string') return certificate;
+    const key = this.key.read();
+    if (typeof key === 'string') return key;
+    const { valid } = this;
+    if (valid?.certificatePem === certificate.text && valid.keyPem === key.text) return valid;
+    const encrypted = encryptedKeyError(key.text, keyPath);
+    if (encrypted !== undefined) return `tls: ${encrypted}`;
+    const complaint = pairComplaint(certificate.text, key.text);
+    if (complaint !== undefined) return `${complaint} (certificate ${certPath}, key ${keyPath})`;
+    this.valid = { certificatePem: certificate.text, keyPem: key.text };
+    return this.valid;
+  }
 }
 
 /** Adds the file names to an error of `Network.tlsComplaint` that concerns the pair. */

@@ -213,6 +213,31 @@ test('a CRL and a CA file are read only when they change', (t) => {
   assert.equal(check(0), '3 read');
 });
 
+test('a certificate and its key are read only when they change', (t) => {
+  const world = new World();
+  const versions = { '/server.pem': 'first', '/server.key': 'first' };
+  const stat = world.disk.stat.bind(world.disk);
+  world.disk.stat = (name) => ({ ...stat(name), version: versions[name] });
+  const credentials = world.credentials(SERVER);
+  const first = credentials.server([]);
+  world.time.advance(2000);
+  credentials.server([]);
+  const opened = t.mock.method(world.disk, 'open');
+  assert.equal(credentials.server([]), first);
+  assert.equal(opened.mock.callCount(), 0);
+  // The key comes last, so the pair is complete although the certificate has not changed again.
+  world.write('/server.pem', world.read('/client.pem'));
+  versions['/server.pem'] = 'second';
+  assert.equal(credentials.server([]), first);
+  world.write('/server.key', world.read('/client.key'));
+  versions['/server.key'] = 'second';
+  const { certificatePem, keyPem } = credentials.server([]);
+  assert.deepEqual(
+    [certificatePem, keyPem],
+    [world.read('/client.pem'), world.read('/client.key')],
+  );
+});
+
 test('a change of a large CA file checks each connection only against its own CA', (t) => {
   const many = Array.from({ length: 30 }, (_, at) => party(`ca ${at}`, other.keys));
   const bundle = ownCa + pemOf(many.map((ca) => issue(ca, ca, { extensions: [CA] })));
