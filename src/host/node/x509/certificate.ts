@@ -70,6 +70,8 @@ export class Certificate {
   /** Subject, key and alternative names: a path has at most one certificate for each. */
   readonly identity: string;
   private parsed: X509Certificate | undefined;
+  /** The issuers whose signature has been verified. The result depends only on the bytes of both. */
+  private readonly signers = new WeakSet<Certificate>();
 
   constructor(der: Uint8Array) {
     this.der = Buffer.from(der);
@@ -126,11 +128,14 @@ export class Certificate {
 
   isSignedBy(issuer: Certificate): boolean {
     if (!this.hasSecureSignature || !issuer.key.isSupported) return false;
+    if (this.signers.has(issuer)) return true;
     try {
-      return this.x509.verify(issuer.x509.publicKey);
+      if (!this.x509.verify(issuer.x509.publicKey)) return false;
     } catch {
       return false;
     }
+    this.signers.add(issuer);
+    return true;
   }
 
   /** Parsed on first use: a system store has hundreds of CAs, and a chain needs one. */

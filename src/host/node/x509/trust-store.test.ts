@@ -22,6 +22,25 @@ test('a certificate that is changed or truncated at any byte is rejected', () =>
   }
 });
 
+test('an accepted certificate is validated again, except for its signature', (t) => {
+  const [ca, namesake] = ['ca', 'namesake'].map((name) => new Authority(temporaryFolder(t, name)));
+  const store = new TrustStore(readFileSync(ca.cert, 'utf8'));
+  const subject = { subject: '/CN=a', extensions: ['extendedKeyUsage=clientAuth'] };
+  const [own, forged] = [ca, namesake].map(
+    (issuer) => new X509Certificate(readFileSync(issuer.issue('a', subject).cert)).raw,
+  );
+  const root = new X509Certificate(readFileSync(ca.cert)).raw;
+  const verify = t.mock.method(X509Certificate.prototype, 'verify');
+  assert.deepEqual(store.verify([own], 'clientAuth'), [root]);
+  assert.deepEqual(store.verify([own], 'clientAuth'), [root]);
+  assert.match(store.verify([own], 'serverAuth'), /incompatible key usage/);
+  assert.equal(verify.mock.callCount(), 1);
+  // An accepted chain can carry any certificate, which must not gain trust from that.
+  assert.deepEqual(store.verify([own, forged], 'clientAuth'), [root]);
+  assert.match(store.verify([forged], 'clientAuth'), /unknown authority/);
+  assert.match(store.verify([forged], 'clientAuth'), /unknown authority/);
+});
+
 test('a certificate outside its validity period is rejected with both times', (t) => {
   const ca = new Authority(temporaryFolder(t, 'ca'));
   const store = new TrustStore(readFileSync(ca.cert, 'utf8'));

@@ -6,7 +6,9 @@
 // API for it on a server-side TLSSocket. Host names and CRLs are checked in rpc/tls.
 // Source: RFC 5280 §6; Go crypto/x509 (Certificate.Verify).
 
+import { latin1 } from '../../../base/bytes.js';
 import { decodePem } from '../../../base/pem.js';
+import { RecentMap } from '../../../base/recent-map.js';
 import { wallMs } from '../real-timers.js';
 import { Certificate } from './certificate.js';
 import { CertificateError, oid } from './der-fields.js';
@@ -18,6 +20,8 @@ export const TLS_SIGNATURE_CHECKS_MAX = 100;
 const TLS_RSA_BITS_MAX = 8192;
 /** Comparisons of a name with a name constraint in the validation of one chain. */
 const TLS_NAME_COMPARISONS_MAX = 250_000;
+/** The DER bytes of about a hundred certificates, which take a megabyte when parsed. */
+const PARSED_BYTES_MAX = 65_536;
 
 const USAGES = { serverAuth: oid('1.3.6.1.5.5.7.3.1'), clientAuth: oid('1.3.6.1.5.5.7.3.2') };
 export type Usage = keyof typeof USAGES;
@@ -26,7 +30,7 @@ const ANY_USAGE = oid('2.5.29.37.0');
 const UNKNOWN_AUTHORITY = 'x509: certificate signed by unknown authority';
 const UNSUPPORTED_KEY = 'insecure or unsupported public key; reissue with RSA-2048 or P-256';
 
-/** The state of one validation. Validations share nothing. */
+/** The state of one validation. Validations share only parsed certificates, never a verdict. */
 interface Search {
   readonly intermediates: readonly Certificate[];
   readonly usage: Usage;
@@ -38,6 +42,8 @@ export class TrustStore {
   /** Why the first unusable certificate is not trusted. The others in the bundle still are. */
   readonly firstError: string | undefined;
   private readonly roots: readonly Certificate[];
+  /** The certificates of recently accepted chains, by DER. Parsing one costs more than validating it. */
+  private readonly recent = new RecentMap<Certificate>(PARSED_BYTES_MAX, (der) => der.length);
 
   constructor(pem: string) {
     const blocks = decodePem(pem).filter(({ label }) => label === 'CERTIFICATE');
@@ -58,7 +64,7 @@ export class TrustStore {
    * CA's issuers in this store. Otherwise returns why the chain is rejected.
    */
   verify(chain: readonly Uint8Array[], usage: Usage): readonly Uint8Array[] | string {
-    const parsed = parseDistinct(chain);
+    const parsed = parseDistinct(chain, this.recent);
     const unparsed = parsed.find((each) => typeof each === 'string');
     if (unparsed !== undefined) return unparsed;
     const presented = parsed.filter((each) => typeof each !== 'string');
@@ -79,6 +85,7 @@ export class TrustStore {
       ? (pathError([leaf], search) ?? leaf)
       : this.findRoot([leaf], leaf, search);
     if (typeof root === 'string') return root;
+    for (const each of presented) this.recent.set(latin1(each.der), each);
     return [...(root === leaf ? [] : [root]), ...this.issuersOf(root)].map(({ der }) => der);
   }
 
@@ -135,11 +142,14 @@ export class TrustStore {
 }
 
 /** Each distinct certificate, or why it cannot be parsed. */
-export function parseDistinct(ders: readonly Uint8Array[]): readonly (Certificate | string)[] {
-  const distinct = new Map(ders.map((der) => [Buffer.from(der).toString('latin1'), der]));
-  return [...distinct.values()].map((der) => {
+export function parseDistinct(
+  ders: readonly Uint8Array[],
+  known?: RecentMap<Certificate>,
+): readonly (Certificate | string)[] {
+  const distinct = new Map(ders.map((der) => [latin1(der), der]));
+  return [...distinct].map(([text, der]) => {
     try {
-      return new Certificate(der);
+      return known?.get(text) ?? new Certificate(der);
     } catch (error) {
       if (error instanceof CertificateError) return error.message;
       throw error;
