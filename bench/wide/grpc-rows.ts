@@ -3,7 +3,7 @@
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { connect } from 'node:tls';
+import { connect, createSecureContext } from 'node:tls';
 import { Authority } from '../../test/harness/authority.js';
 import { freePort } from '../../test/harness/member-process.js';
 import { OUR_ETCD } from '../../test/harness/oracles.js';
@@ -91,9 +91,10 @@ function connections(isMutual: boolean): Workload {
   return async (stage) => {
     const server = await tlsMember(stage, isMutual);
     const [ca, cert, key] = server.files.map((path) => readFileSync(path));
+    const secureContext = createSecureContext({ ca, cert, key });
     const port = Number(new URL(server.url).port);
     const open = async (): Promise<void> => {
-      const socket = connect({ host: '127.0.0.1', port, ca, cert, key, ALPNProtocols: ['h2'] });
+      const socket = connect({ host: '127.0.0.1', port, secureContext, ALPNProtocols: ['h2'] });
       socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0');
       await once(socket, 'data');
       socket.destroy();
