@@ -1,8 +1,8 @@
 // The file format of `export` and `import`: JSON Lines with a header, one line per key, and a
 // trailer that exposes truncation. docs/reference/COMMANDS.md specifies it. etcdctl and the console share it.
 
-import { decodeAnyBase64, encodeBase64 } from '../../base/base64.js';
-import { fromLatin1, latin1, utf8 } from '../../base/bytes.js';
+import { encodeBase64 } from '../../base/base64.js';
+import { fromLatin1 } from '../../base/bytes.js';
 import { printableJson } from '../../base/unprintable.js';
 
 export interface ExportRecord {
@@ -12,17 +12,14 @@ export interface ExportRecord {
   readonly lease?: { readonly id: string; readonly ttl: number };
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+export type Fields = Readonly<Record<string, unknown>>;
 
-const FORMAT = 'etcd-ts-export';
-const VERSION = 1;
-const RECORD_FIELDS = ['key', 'key_base64', 'value', 'value_base64', 'lease', 'ttl'];
-const TTL_SECONDS_MAX = 9_000_000_000;
-const LINE_CHARS_MAX = 256 * 1_048_576;
+export const FORMAT = 'etcd-ts-export';
+export const VERSION = 1;
 
 const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-function textOf(bytes: Uint8Array): string | undefined {
+export function textOf(bytes: Uint8Array): string | undefined {
   try {
     return STRICT_UTF8.decode(bytes);
   } catch {
@@ -55,135 +52,4 @@ export async function* exportLines(
     count++;
   }
   yield `${JSON.stringify({ count })}\n`;
-}
-
-export class ExportParser {
-  /** Otherwise the text has one character per byte, and each line is decoded as UTF-8. */
-  isUtf16 = false;
-  private readonly records: ExportRecord[] = [];
-  private readonly lineOfKey = new Map<string, number>();
-  private lineNumber = 1;
-  private partial = '';
-  private endedWithCr = false;
-  /** The number of records before the header whose trailer is still due. */
-  private sectionStart: number | undefined;
-  private isEmpty = true;
-  private readonly errorOf: (message: string) => Error;
-
-  constructor(errorOf: (message: string) => Error) {
-    this.errorOf = errorOf;
-  }
-
-  write(text: string): void {
-    if (text === '') return;
-    const lines = (this.endedWithCr ? text.replace(/^\n/, '') : text).split(/\r\n?|\n/);
-    this.endedWithCr = text.endsWith('\r');
-    lines[0] = this.partial + lines[0];
-    this.partial = lines.pop() ?? '';
-    for (const line of lines) {
-      this.readLine(line);
-      this.lineNumber++;
-    }
-    if (this.partial.length > LINE_CHARS_MAX) this.reject('the line is longer than 256 MiB');
-  }
-
-  end(): ExportRecord[] {
-    if (this.isEmpty) throw this.errorOf('the input is empty');
-    this.lineNumber--;
-    this.expectNoSection();
-    return this.records;
-  }
-
-  private expectNoSection(): void {
-    if (this.sectionStart !== undefined)
-      this.reject('the export is truncated: its last line, {"count":N}, is missing');
-  }
-
-  private readLine(raw: string): void {
-    const text = this.isUtf16 ? raw : textOf(fromLatin1(raw));
-    if (text === undefined || (!this.isUtf16 && text.includes('\0'))) {
-      this.reject(
-        'not UTF-8 text; decompress or convert the file, or use "snapshot restore" for a snapshot',
-      );
-    }
-    const line = text.trim();
-    if (line === '') return;
-    this.isEmpty = false;
-    const fields = this.objectOf(line);
-    if ('format' in fields) this.readHeader(fields);
-    else if ('count' in fields && Object.keys(fields).length === 1) this.readTrailer(fields.count);
-    else this.readRecord(fields);
-  }
-
-  private objectOf(line: string): Fields {
-    try {
-      if (line.startsWith('{')) return JSON.parse(line);
-    } catch {
-      // The parser's message would quote the line, which may contain a secret.
-    }
-    return this.reject(
-      'invalid JSON Lines; expected one complete object per line, such as {"key":"a","value":"1"}',
-    );
-  }
-
-  private readHeader({ format, version }: Fields): void {
-    this.expectNoSection();
-    if (format !== FORMAT)
-      this.reject(`unknown format ${JSON.stringify(format)}; expected "${FORMAT}"`);
-    if (version !== VERSION) {
-      this.reject(
-        `unsupported format version ${JSON.stringify(version)}; this etcdctl reads version ${VERSION}`,
-      );
-    }
-    this.sectionStart = this.records.length;
-  }
-
-  private readTrailer(count: unknown): void {
-    const found = this.records.length - (this.sectionStart ?? 0);
-    if (count !== found) {
-      this.reject(
-        `the count is ${JSON.stringify(count)}, but ${found} keys precede it; if you edited the export, remove its first and last lines`,
-      );
-    }
-    this.sectionStart = undefined;
-  }
-
-  private readRecord(fields: Fields): void {
-    const unknown = Object.keys(fields).find((name) => !RECORD_FIELDS.includes(name));
-    if (unknown !== undefined)
-      this.reject(`unknown field ${JSON.stringify(unknown)}; expected ${RECORD_FIELDS.join(', ')}`);
-    const key = latin1(this.bytesOf(fields, 'key'));
-    if (key === '') this.reject('the key is empty');
-    if (this.lineOfKey.has(key))
-      this.reject(`duplicate of the key in line ${this.lineOfKey.get(key)}`);
-    this.lineOfKey.set(key, this.lineNumber);
-    const value = this.bytesOf(fields, 'value');
-    const { lease = null, ttl = null } = fields;
-    if (lease === null && ttl === null) {
-      this.records.push({ key, value });
-      return;
-    }
-    if (ttl === null) this.reject('"lease" requires "ttl"');
-    if (typeof ttl !== 'number' || !Number.isInteger(ttl) || ttl < 1 || ttl > TTL_SECONDS_MAX) {
-      this.reject(`"ttl" must be a whole number of seconds from 1 to ${TTL_SECONDS_MAX}`);
-    }
-    if (lease !== null && typeof lease !== 'string') this.reject('"lease" must be a string');
-    this.records.push({ key, value, lease: { id: lease ?? `line ${this.lineNumber}`, ttl } });
-  }
-
-  private bytesOf(fields: Fields, name: string): Uint8Array {
-    const given = [name, `${name}_base64`].filter((field) => (fields[field] ?? null) !== null);
-    if (given.length !== 1) this.reject(`expected exactly one of "${name}" and "${name}_base64"`);
-    const text = fields[given[0]];
-    if (typeof text !== 'string') this.reject(`"${given[0]}" must be a string in double quotes`);
-    if (given[0] !== name)
-      return decodeAnyBase64(text) ?? this.reject(`"${given[0]}" is not valid base64`);
-    if (/\p{Surrogate}/u.test(text))
-      this.reject(`"${name}" has an unpaired surrogate; use "${name}_base64" for binary data`);
-    return utf8(text);
-  }
-
-  private reject(message: string): never {
-    throw this.errorOf(`line ${this.lineNumber}: ${message}`);
-  }
 }

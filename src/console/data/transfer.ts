@@ -1,7 +1,8 @@
 // Export and import in the file format of `etcdctl export`, and snapshots.
 
 import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
-import { ExportParser, type ExportRecord, exportLines } from '../../client/admin/export-lines.js';
+import { type ExportRecord, exportLines } from '../../client/admin/export-lines.js';
+import { ExportParser } from '../../client/admin/export-parser.js';
 import { newPutRequest, newRequestOp } from '../../wire/gen/etcdserverpb.js';
 import { kvMethods } from '../../wire/gen/methods.js';
 import { latin1Of } from '../../format/byte-text.js';

@@ -1,7 +1,8 @@
 // Reads the file of `import` from a byte stream. The format is in client/admin/export-lines.ts.
 
 import { latin1 } from '../../../base/bytes.js';
-import { ExportParser, type ExportRecord } from '../../../client/admin/export-lines.js';
+import type { ExportRecord } from '../../../client/admin/export-lines.js';
+import { ExportParser } from '../../../client/admin/export-parser.js';
 import { ExitCode, Failure } from '../../command/failure.js';
 
 export { bytesField, type ExportRecord, exportLines } from '../../../client/admin/export-lines.js';
