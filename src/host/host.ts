@@ -413,7 +413,7 @@ export interface Listener {
 }
 
 export interface ConnectOptions {
-  /** The connection is long-lived and receives much, so it is worth a read buffer of its own. */
+  /** The connection is long-lived and receives much, so it is worth a large, reused read buffer. */
   readonly isBulk?: boolean | undefined;
   readonly timeoutMs: number;
   readonly tls?: TlsClientOptions;

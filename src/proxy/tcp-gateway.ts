@@ -17,7 +17,7 @@ import {
   type Target,
   type TargetPorts,
 } from './gateway-targets.js';
-import { joinConnections } from './tunnel.js';
+import { joinConnections, ScratchWriter } from './tunnel.js';
 
 export interface GatewayPorts extends TargetPorts {
   readonly host: TargetPorts['host'] & Pick<Host, 'limits'>;
@@ -30,6 +30,7 @@ export class TcpGateway {
   private readonly ports: GatewayPorts;
   private readonly targets: GatewayTargets;
   private readonly clientsMax: number;
+  private readonly writer = new ScratchWriter();
   private clients = 0;
   private isFull = false;
 
@@ -71,7 +72,7 @@ export class TcpGateway {
     }
     this.clients += 1;
     new Search(this.ports, this.targets, (server) => {
-      if (server !== undefined) joinConnections(client, server, () => this.leave());
+      if (server !== undefined) joinConnections(client, server, this.writer, () => this.leave());
       else {
         client.reset();
         this.leave();
@@ -119,7 +120,7 @@ class Search {
       this.targets.delayed(target);
       this.askNext();
     });
-    const options = { timeoutMs: CLIENT_CONNECT_TIMEOUT_MS };
+    const options = { timeoutMs: CLIENT_CONNECT_TIMEOUT_MS, isBulk: true };
     network.connect({ kind: 'tcp', host, port }, options, (error, connection) => {
       patience.cancel();
       this.open -= 1;

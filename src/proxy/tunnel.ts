@@ -7,15 +7,39 @@
 import { copyBytes } from '../base/bytes.js';
 import type { Connection, ConnectionEvents } from '../host/host.js';
 
+/** The largest read of a Node socket. */
+const SCRATCH_BYTES = 262_144;
+
+/** Writes bytes that are valid only during the call. Nearly every write leaves at once, so tunnels share one. */
+export class ScratchWriter {
+  private scratch = new Uint8Array(SCRATCH_BYTES);
+
+  /** HOT: bench/wide tcp-gateway. Returns what `Connection.write` does. */
+  write(sink: Connection, bytes: Uint8Array): boolean {
+    if (bytes.length > SCRATCH_BYTES || sink.bufferedBytes() > 0)
+      return sink.write([copyBytes(bytes)]);
+    this.scratch.set(bytes);
+    const hasCapacity = sink.write([this.scratch.subarray(0, bytes.length)]);
+    // The sink owns the buffer until the rest has left.
+    if (sink.bufferedBytes() > 0) this.scratch = new Uint8Array(SCRATCH_BYTES);
+    return hasCapacity;
+  }
+}
+
 /** `onOver` is called once, when both are closed. */
-export function joinConnections(one: Connection, other: Connection, onOver: () => void): void {
+export function joinConnections(
+  one: Connection,
+  other: Connection,
+  writer: ScratchWriter,
+  onOver: () => void,
+): void {
   let open = 2;
   const closed = (): void => {
     open -= 1;
     if (open === 0) onOver();
   };
-  const there = new Direction(one, other, closed);
-  const back = new Direction(other, one, closed);
+  const there = new Direction(one, other, writer, closed);
+  const back = new Direction(other, one, writer, closed);
   there.reverse = back;
   back.reverse = there;
   one.start(there);
@@ -25,18 +49,20 @@ export function joinConnections(one: Connection, other: Connection, onOver: () =
 class Direction implements ConnectionEvents {
   private readonly source: Connection;
   private readonly sink: Connection;
+  private readonly writer: ScratchWriter;
   private readonly closed: () => void;
   private hasEnded = false;
   reverse: Direction | undefined = undefined;
 
-  constructor(source: Connection, sink: Connection, closed: () => void) {
+  constructor(source: Connection, sink: Connection, writer: ScratchWriter, closed: () => void) {
     this.source = source;
     this.sink = sink;
+    this.writer = writer;
     this.closed = closed;
   }
 
   onData(bytes: Uint8Array): void {
-    if (!this.sink.write([copyBytes(bytes)])) this.source.pause();
+    if (!this.writer.write(this.sink, bytes)) this.source.pause();
   }
 
   onEnd(): void {

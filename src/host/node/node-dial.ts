@@ -43,7 +43,8 @@ export function dial(
   tunnel?: Socket,
 ): { socket: Socket; handshake?: Handshake } {
   const isVerified = call?.tls.skipVerification !== true;
-  const onread = isBulk && !tunnel && !mustRecord() ? reusedReads(() => socket) : undefined;
+  const onread =
+    isBulk && !tunnel && !mustRecord() ? reusedReads(() => socket, call === undefined) : undefined;
   const open = (options: NetConnectOpts): Socket => {
     if (onread === undefined) return connect(options).pause();
     // Node honours `onread` only if TLS dials by itself. A pause would then stop the handshake.

@@ -5,10 +5,13 @@ import type { OnReadOpts, Socket } from 'node:net';
 
 const BUFFER_BYTES = 262_144;
 
+/** Plain sockets share it, because the read of one never starts within the event of another. */
+const plainBuffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
+
 /** The socket still emits 'data', but the bytes are valid only during the event. */
-export function reusedReads(socketOf: () => Socket): OnReadOpts | undefined {
+export function reusedReads(socketOf: () => Socket, isPlain: boolean): OnReadOpts | undefined {
   if (process.versions.bun !== undefined || process.versions.deno !== undefined) return undefined;
-  const buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
+  const buffer = isPlain ? plainBuffer : Buffer.allocUnsafeSlow(BUFFER_BYTES);
   const callback = (sizeBytes: number): boolean => {
     const socket = socketOf();
     const bytes = buffer.subarray(0, sizeBytes);
