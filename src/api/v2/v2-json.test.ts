@@ -2,7 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
+import { byteStrings } from '../../../test/harness/inputs/byte-strings.js';
+import { SEED } from '../../../test/harness/run-settings.js';
 import { createPrng } from '../../host/prng.js';
+import { escapedForPages } from '../../wire/json/json-write.js';
 import { JsonLine, jsonText, RecentSlices, textOf } from './v2-json.js';
 
 const PARTS = [
@@ -36,6 +40,27 @@ test('random values, valid UTF-8 or not', () => {
     assert.deepEqual(JSON.parse(json), message(textOf));
     assert.doesNotMatch(json, /[<\u2028]/);
   }
+});
+
+test('a tree of arbitrary bytes has the text of JSON.stringify, in small pieces', () => {
+  const value = fc.tuple(byteStrings, fc.constantFrom(1, 1, 20, 200));
+  const leaves = fc.array(value, { maxLength: 60, size: 'max' });
+  const property = fc.property(leaves, leaves, (outer, inner) => {
+    const message = (text) => {
+      const leafOf = ([bytes, count], at) => ({
+        value: text(bytes.toString('latin1').repeat(count)),
+        ttl: at % 2 ? at : undefined,
+      });
+      const nodes = outer.map(leafOf).toSpliced(3, 0, { dir: true, nodes: inner.map(leafOf) });
+      return { action: 'get', node: { nodes }, prevNode: { key: '<' } };
+    };
+    const pieces = piecesOf(message(jsonText));
+    const expected = `${escapedForPages(JSON.stringify(message(textOf)))}\n`;
+    assert.ok(Buffer.concat(pieces).equals(Buffer.from(expected)));
+  });
+  fc.assert(property, { seed: SEED, numRuns: 30 });
+  const nodes = Array.from({ length: 10_000 }, () => ({ key: 'k' }));
+  assert.ok(piecesOf({ nodes }).every(({ length }) => length < 40_000));
 });
 
 test('two waiters share the escaped slices of a value', () => {

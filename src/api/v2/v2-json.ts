@@ -5,6 +5,8 @@ import { escapedForPages } from '../../wire/json/json-write.js';
 
 const SLICE_BYTES = 16_384;
 const RECENT_SLICES_MAX = 8;
+/** About what a name and a number take. */
+const FIELD_CHARS = 20;
 /** Printable ASCII that needs no escape. */
 const PLAIN = /^[ !#-%'-;=?-[\]-~]*$/;
 export const SHORT_TEXT_BYTES_MAX = 2048;
@@ -41,6 +43,19 @@ function isSame(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && (isSameView || bytesEqual(a, b));
 }
 
+/** About the length of an object's JSON before escapes. Infinite with an array or bytes at any depth. */
+function flatChars(object: object): number {
+  if (Array.isArray(object) || object instanceof Uint8Array) return Number.POSITIVE_INFINITY;
+  let sizeChars = 0;
+  for (const name in object) {
+    const value: unknown = object[name as keyof object];
+    if (typeof value === 'string') sizeChars += value.length;
+    else if (typeof value === 'object' && value !== null) sizeChars += flatChars(value);
+    if (value !== undefined) sizeChars += FIELD_CHARS;
+  }
+  return sizeChars;
+}
+
 /** One message and a newline. Its arrays must contain only objects. */
 export class JsonLine {
   private readonly recent: RecentSlices;
@@ -66,7 +81,7 @@ export class JsonLine {
         return text === '' ? escaped : concatBytes([utf8(escapedForPages(text)), escaped]);
       }
       if (typeof item === 'string') text += item;
-      else if (Array.isArray(item)) this.takeElement(item);
+      else if (Array.isArray(item)) this.takeElements(item);
       else this.expand(item);
     }
     return utf8(escapedForPages(text));
@@ -80,15 +95,22 @@ export class JsonLine {
     return this.recent.escape(bytes.subarray(0, end));
   }
 
-  private takeElement(reversed: object[]): void {
-    const element = reversed.pop();
+  /** HOT: bench/wide v2. One call of JSON.stringify encodes a run of flat elements. */
+  private takeElements(reversed: object[]): void {
+    let start = reversed.length;
+    for (let sizeChars = 0; start > 0; start--) {
+      sizeChars += flatChars(reversed[start - 1]);
+      if (sizeChars > SLICE_BYTES) break;
+    }
+    const run = reversed.splice(start).reverse();
+    const next = run.length > 0 ? JSON.stringify(run).slice(1, -1) : reversed.pop();
     if (reversed.length > 0) this.stack.push(reversed, ',');
-    if (element !== undefined) this.stack.push(element);
+    if (next !== undefined) this.stack.push(next);
   }
 
   private expand(object: object): void {
     const { stack } = this;
-    if (Object.values(object).every((value) => typeof value !== 'object')) {
+    if (flatChars(object) < Number.POSITIVE_INFINITY) {
       stack.push(JSON.stringify(object));
       return;
     }

@@ -21,6 +21,7 @@ const V2_LISTING_BYTES_MAX = 16 * 1_048_576;
 
 export const FIRST_PAGE_KEYS = 8;
 const PAGE_KEYS_MAX = 1024;
+const PAGE_GROWTH = 8;
 const PAGE_BYTES = 1_048_576;
 /** About what a node's JSON adds to its path and value. */
 const NODE_BYTES = 100;
@@ -73,7 +74,11 @@ function reader(call: V2Call, request: V2Request, isLarge: boolean): () => void 
 /** The limit of the page that follows `kvs`. */
 export function nextPageKeys(kvs: readonly KeyValue[], limit: number): number {
   const pageBytes = kvs.reduce((sum, kv) => sum + kv.key.length + kv.value.length, 0);
-  return Math.min(PAGE_KEYS_MAX, 2 * limit, Math.ceil((kvs.length * PAGE_BYTES) / pageBytes));
+  return Math.min(
+    PAGE_KEYS_MAX,
+    PAGE_GROWTH * limit,
+    Math.ceil((kvs.length * PAGE_BYTES) / pageBytes),
+  );
 }
 
 /** Siblings come in key order, so every listing is sorted. */
@@ -92,16 +97,22 @@ function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): 
     if (isRecursive && child.isDirectory) directories.set(child.path, json);
     sizeBytes += child.path.length + child.value.length + NODE_BYTES;
   };
-  const range = { ...subtreeOf(top.path), revision: call.index, serializable: true };
-  const readPage = (key: string, limit: number): void =>
-    call.unary(kvMethods.range, { ...range, key, limit }, ({ kvs, count }) => {
-      const listed = kvs.filter((kv) => isRecursive || !kv.key.includes('/', range.key.length));
+  const { key: start, rangeEnd } = subtreeOf(top.path);
+  const revision = call.index;
+  const readPage = (key: string, limit: number): void => {
+    const range = { key, rangeEnd, revision, serializable: true, limit };
+    call.unary(kvMethods.range, range, ({ kvs, count }) => {
+      const listed = kvs.filter((kv) => isRecursive || !kv.key.includes('/', start.length));
+      const earlierBytes = sizeBytes;
       for (const kv of listed) add(decodeNode(kv));
       if (sizeBytes > V2_LISTING_BYTES_MAX) {
-        const cause = `the listing exceeds ${V2_LISTING_BYTES_MAX} bytes; read a subdirectory, or list the v3 keys below ${range.key} with etcdctl`;
+        const cause = `the listing exceeds ${V2_LISTING_BYTES_MAX} bytes; read a subdirectory, or list the v3 keys below ${start} with etcdctl`;
         return call.fail(new V2Error('invalidField', cause));
       }
-      if (!isLarge && sizeBytes > SMALL_LISTING_BYTES) {
+      // A large listing starts again in the queue, so the sooner it is recognized, the less is lost.
+      const pagesLeft = listed.length === kvs.length ? count / Math.max(1, kvs.length) : 1;
+      const expectedBytes = earlierBytes + (sizeBytes - earlierBytes) * pagesLeft;
+      if (!isLarge && expectedBytes > SMALL_LISTING_BYTES) {
         call.ports.bodies.hold(call, 0);
         return call.inOrder(LARGE_LISTINGS, LARGE_LISTINGS, reader(call, request, true));
       }
@@ -110,7 +121,7 @@ function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): 
       if (kvs.length === count || last === undefined)
         return call.respond(200, { action: 'get', node }, LISTING_MEMORY_FACTOR * sizeBytes);
       call.ports.bodies.hold(call, sizeBytes);
-      const slash = isRecursive ? -1 : last.indexOf('/', range.key.length);
+      const slash = isRecursive ? -1 : last.indexOf('/', start.length);
       const next = nextPageKeys(kvs, limit);
       // A page that ends inside a child's subtree continues after that subtree.
       if (slash < 0) return readPage(`${last}\0`, next);
@@ -118,5 +129,6 @@ function list(call: V2Call, request: V2Request, top: V2Node, isLarge: boolean): 
       const limitMax = FIRST_PAGE_KEYS * Math.max(1, listed.length);
       readPage(`${last.slice(0, slash)}0`, Math.min(next, limitMax));
     });
-  readPage(range.key, FIRST_PAGE_KEYS);
+  };
+  readPage(start, FIRST_PAGE_KEYS);
 }
