@@ -134,10 +134,10 @@ export class V2Caller {
 
   /** Its messages are charged to the gate, and the receiver releases them. */
   stream(path: string, events: LocalCallEvents): LocalCall {
-    return callLocally(this.ports.grpc, path, { ...this.options(), gate: this.gate }, events);
+    return callLocally(this.ports.grpc, path, this.options(this.gate), events);
   }
 
-  private options(): LocalCallOptions {
+  private options(gate: AnswerGate | undefined, isAbandoned?: () => boolean): LocalCallOptions {
     return {
       peer: this.exchange.peer,
       authority: this.exchange.host,
@@ -145,6 +145,8 @@ export class V2Caller {
       dropsTail: true,
       isContinuation: this.isAdmitted,
       callerGate: this.gate,
+      gate,
+      isAbandoned,
     };
   }
 
@@ -155,7 +157,7 @@ export class V2Caller {
     isAbandoned?: () => boolean,
   ): void {
     let response: Response | undefined;
-    const options = { ...this.options(), isAbandoned };
+    const options = this.options(undefined, isAbandoned);
     const call = callLocally(this.ports.grpc, method.path, options, {
       onMessage: (bytes) => {
         response = method.decode(bytes);

@@ -106,6 +106,10 @@ export class V2Leases {
 
   /** Revokes the granted and retired leases that have no nodes. If that fails, they expire. */
   release(done: () => void = () => undefined): void {
+    if (this.granted.size + this.retired.size === 0) {
+      done();
+      return;
+    }
     const { caller, ports } = this.call;
     const { tenant } = caller;
     const ids = ports.server.isRunning() ? [...this.granted, ...this.retired] : [];

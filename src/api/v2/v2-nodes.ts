@@ -29,8 +29,11 @@ export function subtreeOf(path: string): { key: string; rangeEnd: string } {
 
 /** `/a/b` gives `/a` and `/a/b`. */
 export function pathsTo(path: string): string[] {
-  const names = path.split('/');
-  return names.slice(1).map((_, at) => names.slice(0, at + 2).join('/'));
+  const paths: string[] = [];
+  for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1))
+    paths.push(path.slice(0, end));
+  if (path !== '') paths.push(path);
+  return paths;
 }
 
 /** Whether a listing or a watch of `base` leaves out `path`. */

@@ -28,11 +28,15 @@ const NAMES = new Set([
   ...['value', 'prevValue', 'prevIndex', 'waitIndex', 'ttl', 'prevExist'],
 ]);
 const FIELDS_MAX = 1000;
+const ALL_FLAGS: readonly Flag[] = [...FLAGS, 'noValueOnSuccess', 'refresh'];
+const TRUE = new Set<string | undefined>(['1', 't', 'T', 'true', 'TRUE', 'True']);
+const BOOLEANS = new Set([...TRUE, undefined, '0', 'f', 'F', 'false', 'FALSE', 'False']);
 
 /** `forms` are the body and the query. The first occurrence of a field counts. */
 export function parseForm(forms: readonly string[]): Map<string, string> | V2Error {
   const fields = new Map<string, string>();
   for (const form of forms) {
+    if (form === '') continue;
     const pairs = form.split('&', FIELDS_MAX + 1);
     if (pairs.length > FIELDS_MAX)
       return new V2Error('invalidForm', `more than ${FIELDS_MAX} fields`);
@@ -58,10 +62,10 @@ export function parseRequest(
   fields: ReadonlyMap<string, string>,
 ): V2Request | V2Error {
   const invalid = (name: string): string => `invalid value for "${name}"`;
-  const isNumber = (name: string): boolean => /^\d{1,19}$/.test(fields.get(name) ?? '0');
-  const isTrue = (name: string): boolean => /^(1|t|T|true|TRUE|True)$/.test(fields.get(name) ?? '');
-  const isBoolean = (name: string): boolean =>
-    isTrue(name) || /^(0|f|F|false|FALSE|False)$/.test(fields.get(name) ?? '0');
+  const isNumber = (name: string): boolean =>
+    !fields.has(name) || /^\d{1,19}$/.test(fields.get(name) ?? '');
+  const isTrue = (name: string): boolean => TRUE.has(fields.get(name));
+  const isBoolean = (name: string): boolean => BOOLEANS.has(fields.get(name));
   const numberOf = (name: string): number => Math.min(Number(fields.get(name) ?? 0), 2 ** 53 - 1);
 
   const wrongIndex = ['prevIndex', 'waitIndex'].find((name) => !isNumber(name));
@@ -96,6 +100,6 @@ export function parseRequest(
     waitIndex: numberOf('waitIndex'),
     ttl: hasTtl ? numberOf('ttl') : undefined,
     prevExist: fields.has('prevExist') ? isTrue('prevExist') : undefined,
-    flags: new Set(([...FLAGS, 'noValueOnSuccess', 'refresh'] as const).filter(isTrue)),
+    flags: new Set(ALL_FLAGS.filter(isTrue)),
   };
 }

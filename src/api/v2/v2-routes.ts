@@ -40,9 +40,10 @@ export function addV2(
     queues: new Map(),
   };
   const route = (path: string, methods: string, handle: (call: V2Call) => void): void => {
+    const allowed = methods.split(',');
     const guarded: HttpHandler = (exchange) => {
       const call = new V2Call(ports, exchange, path);
-      if (!methods.split(',').includes(exchange.method)) {
+      if (!allowed.includes(exchange.method)) {
         call.audit({ code: Code.unimplemented, message: 'Method Not Allowed' });
         plainError(exchange, 405, 'Method Not Allowed\n', [['Allow', methods]]);
         return call.close();

@@ -169,7 +169,9 @@ export class V2Write {
     const del = (range: { key: string }): RequestOp =>
       newRequestOp({ requestDeleteRange: newDeleteRangeRequest(range) });
     const stored = next && {
-      ...next,
+      isDirectory: next.isDirectory,
+      value: next.value,
+      createdIndex: next.createdIndex,
       action: plan.isRefresh ? NO_ACTION : plan.action,
       expirationMs: this.expirationMs,
     };
@@ -193,20 +195,18 @@ export class V2Write {
       call.index = index;
       if (previous !== undefined) this.leases.retire(previous);
       const written = stored && {
-        ...stored,
         path,
         lease,
         modifiedIndex: index,
+        ...stored,
         createdIndex: stored.createdIndex || index,
       };
       const { nowMs } = call;
       const node = written ? nodeJson(written, nowMs) : previous && deletedJson(previous, index);
       const prevNode = previous && nodeJson(previous, nowMs);
+      const { action } = plan;
       const isBare = written !== undefined && this.request.flags.has('noValueOnSuccess');
-      this.conclude(write, {
-        action: plan.action,
-        ...(!isBare && { node, prevNode }),
-      });
+      this.conclude(write, isBare ? { action } : { action, node, prevNode });
     });
   }
 
