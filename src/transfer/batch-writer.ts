@@ -73,15 +73,17 @@ export class BatchWriter {
   }
 
   async add(set: ChangeSet): Promise<void> {
-    const { changes } = set;
-    const bytes = sizeOf(changes);
-    const isFull =
-      this.keys.size + changes.length + RESERVED_OPS > this.operationsMax ||
-      this.bytes + bytes > BATCH_BYTES;
-    if (isFull || changes.some(({ key }) => this.keys.has(key))) await this.flush();
-    this.sets.push(set);
-    this.bytes += bytes;
-    for (const { key } of changes) this.keys.add(key);
+    if (!this.fits(set)) await this.flush();
+    this.append(set);
+  }
+
+  /** Adds changes that are independent of each other. */
+  async addEach(changes: Iterable<Change>): Promise<void> {
+    for (const change of changes) {
+      const set = { changes: [change] };
+      if (!this.fits(set)) await this.flush();
+      this.append(set);
+    }
   }
 
   async flush(): Promise<void> {
@@ -97,9 +99,24 @@ export class BatchWriter {
     this.bytes = 0;
   }
 
+  private fits({ changes }: ChangeSet): boolean {
+    return (
+      this.keys.size + changes.length + RESERVED_OPS <= this.operationsMax &&
+      this.bytes + sizeOf(changes) <= BATCH_BYTES &&
+      !changes.some(({ key }) => this.keys.has(key))
+    );
+  }
+
+  private append(set: ChangeSet): void {
+    this.sets.push(set);
+    this.bytes += sizeOf(set.changes);
+    for (const { key } of set.changes) this.keys.add(key);
+  }
+
   /** Returns false if there are several sets, and they do not fit one transaction. */
   private async tryWrite(sets: readonly ChangeSet[]): Promise<boolean> {
-    const all = sets.flatMap((set) => set.changes);
+    const all: Change[] = [];
+    for (const set of sets) for (const change of set.changes) all.push(change);
     const { revision, partOf } = sets[sets.length - 1];
     if (await this.tryCommit({ changes: all, revision, partOf })) return true;
     if (sets.length > 1) return false;

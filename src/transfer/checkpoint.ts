@@ -78,7 +78,8 @@ export class Checkpoint {
   }
 
   contains(key: string): boolean {
-    return key === this.key || key.startsWith(`${this.key}/runs/`);
+    if (!key.startsWith(this.key)) return false;
+    return key === this.key || key.startsWith('/runs/', this.key.length);
   }
 
   keyOf(run: Run): string {

@@ -9,13 +9,13 @@ import { hashKey } from './witnesses.js';
 /** The migration has written destination revisions 10 to 19. */
 async function pairsOf(originals, copies) {
   async function* scan(kvs) {
-    yield* kvs;
+    for (let at = 0; at < kvs.length; at += 2) yield kvs.slice(at, at + 2);
   }
   const pairs = [];
-  for await (const pair of pairKeys({ originals: scan(originals), copies: scan(copies) }, [
+  for await (const page of pairKeys({ originals: scan(originals), copies: scan(copies) }, [
     [10, 19],
   ]))
-    pairs.push(pair);
+    pairs.push(...page);
   return pairs;
 }
 

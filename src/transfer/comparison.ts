@@ -2,6 +2,7 @@
 
 import { bytesEqual } from '../base/bytes.js';
 import { crc32c } from '../base/crc32c.js';
+import { mergeKeys, type Pages } from '../client/admin/key-merge.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import type { Change } from './batch-writer.js';
 import { type Run, runOf } from './checkpoint.js';
@@ -21,31 +22,18 @@ export interface Pair {
 /** A change to an extra key beyond this many costs a comparison. */
 export const EXTRA_KEYS_MAX = 1_000_000;
 
-type Keys = AsyncGenerator<KeyValue, undefined>;
-
 /** Merges the sorted keys of both clusters. */
-export async function* pairKeys(
-  { originals, copies }: { readonly originals: Keys; readonly copies: Keys },
+export function pairKeys(
+  { originals, copies }: Readonly<Record<'originals' | 'copies', Pages<KeyValue>>>,
   runs: readonly Run[],
-): AsyncGenerator<Pair, undefined> {
-  const pairOf = (key: string, original?: KeyValue, copy?: KeyValue): Pair => {
+): AsyncGenerator<Pair[], undefined> {
+  const pairOf = ({ key }: KeyValue, copy?: KeyValue, original?: KeyValue): Pair => {
     const isIntact = copy !== undefined && runOf(runs, copy.modRevision) !== undefined;
     const isOwn =
       isIntact || (copy !== undefined && runOf(runs, copy.createRevision) !== undefined);
     return { key, original, copy, isOwn, isIntact };
   };
-  let copy = (await copies.next()).value;
-  for (;;) {
-    const original = (await originals.next()).value;
-    while (copy !== undefined && (original === undefined || copy.key < original.key)) {
-      yield pairOf(copy.key, undefined, copy);
-      copy = (await copies.next()).value;
-    }
-    if (original === undefined) return;
-    const isShared = copy?.key === original.key;
-    yield pairOf(original.key, original, isShared ? copy : undefined);
-    if (isShared) copy = (await copies.next()).value;
-  }
+  return mergeKeys([copies, originals], { keyOf: ({ key }) => key, pairOf });
 }
 
 /**

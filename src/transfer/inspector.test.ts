@@ -106,7 +106,8 @@ for (const [name, change, keys] of [
     change(source);
     const seen = [];
     try {
-      for await (const { key } of inspector.pairs(20, 0, plan)) seen.push(key);
+      for await (const pairs of inspector.pairs(20, 0, plan))
+        seen.push(...pairs.map(({ key }) => key));
     } catch (error) {
       seen.push(error.constructor);
     }

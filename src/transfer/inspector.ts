@@ -46,9 +46,11 @@ export class Inspector {
     this.counts.total = count;
     const plan = new Plan(deletesExtra);
     const continuity = stored && new Continuity(stored, revision);
-    for await (const pair of this.pairs(revision, store.checkpoint.loadedAt)) {
-      plan.add(pair);
-      continuity?.add(pair);
+    for await (const pairs of this.pairs(revision, store.checkpoint.loadedAt)) {
+      for (const pair of pairs) {
+        plan.add(pair);
+        continuity?.add(pair);
+      }
     }
     if (continuity?.isProven === false) continuity.anchor = await anchors.find(stored?.anchor);
     const sample = await sampleRaft(source, prefix);
@@ -85,20 +87,22 @@ export class Inspector {
     revision: number,
     destinationRevision: number,
     plan?: Plan,
-  ): AsyncGenerator<Pair, undefined> {
+  ): AsyncGenerator<Pair[], undefined> {
     const { store } = this.context;
     const runs = await store.checkpoint.allRuns(destinationRevision);
     const copies = store.destinationKeys({ revision: destinationRevision });
     yield* pairKeys({ originals: this.sourceKeys(revision, plan), copies }, runs);
   }
 
-  private async *sourceKeys(revision: number, plan?: Plan): AsyncGenerator<KeyValue, undefined> {
+  private async *sourceKeys(revision: number, plan?: Plan): AsyncGenerator<KeyValue[], undefined> {
     const { counts } = this;
     counts.compared = 0;
-    for await (const kv of this.context.mirror.sourceKeys(revision)) {
-      if (plan?.has(counts.compared, kv) === false) throw new Outdated();
-      counts.compared++;
-      yield kv;
+    for await (const kvs of this.context.mirror.sourceKeys(revision)) {
+      const unplanned = plan ? kvs.findIndex((kv, at) => !plan.has(counts.compared + at, kv)) : -1;
+      const planned = unplanned < 0 ? kvs : kvs.slice(0, unplanned);
+      counts.compared += planned.length;
+      yield planned;
+      if (unplanned >= 0) throw new Outdated();
     }
     if (plan?.has(counts.compared, undefined) === false) throw new Outdated();
   }

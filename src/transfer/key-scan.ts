@@ -9,15 +9,22 @@ const FIRST_PAGE_KEYS = 32;
 const PAGE_KEYS_MAX = 4096;
 const PAGE_BYTES = 4 * 1_048_576;
 
-/** Without a revision in `request`, the first page determines it. */
 export async function* scanKeys(
   read: ReadRange,
   request: Partial<RangeRequest>,
 ): AsyncGenerator<KeyValue, undefined> {
+  for await (const kvs of scanPages(read, request)) yield* kvs;
+}
+
+/** Without a revision in `request`, the first page determines it. */
+export async function* scanPages(
+  read: ReadRange,
+  request: Partial<RangeRequest>,
+): AsyncGenerator<KeyValue[], undefined> {
   const next = { revision: 0, ...request, limit: FIRST_PAGE_KEYS };
   for (;;) {
     const { kvs, more, header } = await read(next);
-    yield* kvs;
+    yield kvs;
     if (!more) return;
     const bytes = kvs.reduce((sum, kv) => sum + kv.key.length + kv.value.length, 0);
     next.key = `${kvs.at(-1)?.key}\0`;

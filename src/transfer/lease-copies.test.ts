@@ -266,14 +266,16 @@ for (const [valueBytes, count, readAt] of [
     async function* pairs() {
       while (read < count) {
         const key = String(++read).padStart(4);
-        yield { ...pairOf({ key, value: 'x'.repeat(valueBytes) }), copy: undefined };
+        yield [{ ...pairOf({ key, value: 'x'.repeat(valueBytes) }), copy: undefined }];
       }
     }
     const copy = { plan: new Plan(false), plannedAt: 9, leases: start(50).leases };
     const seen = [];
-    for await (const { sourceLease, modRevisionMax } of plannedChanges(pairs(), copy)) {
-      assert.deepEqual([sourceLease, modRevisionMax], [SOURCE, 0]);
-      seen.push(read);
+    for await (const changes of plannedChanges(pairs(), copy)) {
+      for (const { sourceLease, modRevisionMax } of changes) {
+        assert.deepEqual([sourceLease, modRevisionMax], [SOURCE, 0]);
+        seen.push(read);
+      }
     }
     assert.deepEqual([seen.length, [...new Set(seen)]], [count, readAt]);
   });

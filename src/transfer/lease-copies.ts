@@ -84,7 +84,9 @@ export class LeaseCopies {
     send: (changes: readonly Change[]) => Promise<unknown>,
   ): Promise<unknown> {
     for (let pending = changes; ; ) {
-      const attached = await Promise.all(pending.map((change) => this.attach(change)));
+      const attached = pending.some(({ sourceLease }) => sourceLease)
+        ? await Promise.all(pending.map((change) => this.attach(change)))
+        : pending;
       try {
         return await send(attached);
       } catch (error) {

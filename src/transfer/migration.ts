@@ -324,13 +324,13 @@ export class Migration {
     if (!plan.isEmpty) {
       const pairs = this.inspector.pairs(revision, 0, plan);
       const plannedAt = store.checkpoint.loadedAt;
-      for await (const change of plannedChanges(pairs, { plan, plannedAt, leases })) {
-        if (change === 'unplanned') {
+      for await (const changes of plannedChanges(pairs, { plan, plannedAt, leases })) {
+        if (changes === 'unplanned') {
           await writer.flush();
           throw new Outdated();
         }
-        await writer.add({ changes: [change] });
-        done[change.value === undefined ? 'deleted' : 'written']++;
+        await writer.addEach(changes);
+        for (const { value } of changes) done[value === undefined ? 'deleted' : 'written']++;
       }
     }
     await writer.flush();
@@ -353,16 +353,18 @@ export class Migration {
     const { leases } = this.mirror;
     this.enter({ kind: 'verifying' });
     let expired = 0;
-    for await (const pair of this.inspector.pairs(revision, 0, plan)) {
-      if (changeOf(pair, deletesExtra) === undefined) continue;
-      if (isLeased(pair) && (await leases.hasExpired(pair))) {
-        expired++;
-        continue;
+    for await (const pairs of this.inspector.pairs(revision, 0, plan)) {
+      for (const pair of pairs) {
+        if (changeOf(pair, deletesExtra) === undefined) continue;
+        if (isLeased(pair) && (await leases.hasExpired(pair))) {
+          expired++;
+          continue;
+        }
+        if (isLeased(pair) && (await leases.isCurrent(pair))) continue;
+        throw new TransferError(
+          `verification failed: another client has changed ${quoteKey(pair.key)} at the destination`,
+        );
       }
-      if (isLeased(pair) && (await leases.isCurrent(pair))) continue;
-      throw new TransferError(
-        `verification failed: another client has changed ${quoteKey(pair.key)} at the destination`,
-      );
     }
     await store.checkCurrent();
     if (expired > 0)

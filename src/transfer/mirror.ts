@@ -6,7 +6,7 @@ import type { WatchResponse } from '../wire/gen/etcdserverpb.js';
 import { EventType, type KeyValue } from '../wire/gen/mvccpb.js';
 import { prefixRange } from '../client/calls/keys.js';
 import { BatchWriter, type Change, type ChangeSet, type Commit, sizeOf } from './batch-writer.js';
-import { scanKeys } from './key-scan.js';
+import { scanPages } from './key-scan.js';
 import { LeaseCopies } from './lease-copies.js';
 import { discontinuityOf, mayBeForced, type RaftMark, sampleRaft } from './raft-mark.js';
 import { hasReason } from '../client/calls/etcd-error.js';
@@ -80,11 +80,15 @@ export class Mirror {
   }
 
   /** The source's keys in order, under their names at the destination. */
-  async *sourceKeys(revision: number): AsyncGenerator<KeyValue, undefined> {
+  async *sourceKeys(revision: number): AsyncGenerator<KeyValue[], undefined> {
     const { source, prefix } = this.options;
-    for await (const kv of scanKeys(source.range, { ...prefixRange(prefix), revision })) {
-      const key = this.rename(kv.key);
-      if (key !== undefined) yield { ...kv, key };
+    for await (const kvs of scanPages(source.range, { ...prefixRange(prefix), revision })) {
+      const renamed: KeyValue[] = [];
+      for (const kv of kvs) {
+        const key = this.rename(kv.key);
+        if (key !== undefined) renamed.push(key === kv.key ? kv : { ...kv, key });
+      }
+      yield renamed;
     }
   }
 
@@ -171,9 +175,10 @@ export class Mirror {
   /** Copies keys from the source's current revision, and returns it. */
   private async copy(isWanted: (kv: KeyValue) => boolean): Promise<number> {
     const { revision } = await this.sourceHead();
-    for await (const kv of this.sourceKeys(revision)) {
-      if (!isWanted(kv)) continue;
-      await this.writer.add({ changes: [{ key: kv.key, value: kv.value, sourceLease: kv.lease }] });
+    for await (const kvs of this.sourceKeys(revision)) {
+      await this.writer.addEach(
+        kvs.filter(isWanted).map(({ key, value, lease }) => ({ key, value, sourceLease: lease })),
+      );
     }
     await this.writer.flush();
     return revision;
@@ -278,7 +283,8 @@ export class Mirror {
 
   private rename(key: string): string | undefined {
     const { prefix, destinationPrefix } = this.options;
-    const renamed = destinationPrefix + key.slice(prefix.length);
+    const renamed =
+      prefix === destinationPrefix ? key : destinationPrefix + key.slice(prefix.length);
     const { isExcluded } = this.policy;
     return renamed === '' || isExcluded(key) || isExcluded(renamed) ? undefined : renamed;
   }

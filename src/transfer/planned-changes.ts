@@ -1,5 +1,5 @@
 // Turns the key pairs of an authorized plan into writes, each conditional on the copy that was read.
-// It yields `unplanned` where another client has written a key since the plan was made.
+// It ends with `unplanned` where another client has written a key since the plan was made.
 
 import { type Change, DEFAULT_TXN_OPS, sizeOf } from './batch-writer.js';
 import { changeOf, isConflict, type Pair, type Plan } from './comparison.js';
@@ -17,25 +17,34 @@ const WAITING_KEYS_MAX = DEFAULT_TXN_OPS;
 const WAITING_BYTES_MAX = 1_048_576;
 
 export async function* plannedChanges(
-  pairs: AsyncIterable<Pair>,
+  pages: AsyncIterable<readonly Pair[]>,
   { plan, plannedAt, leases }: PlannedCopy,
-): AsyncGenerator<Change | 'unplanned', undefined> {
+): AsyncGenerator<Change[] | 'unplanned', undefined> {
   const waiting: LeasedPair[] = [];
   let waitingBytes = 0;
   let deletions = 0;
-  for await (const pair of pairs) {
-    const change = changeOf(pair, plan.deletesExtra);
-    if (change !== undefined && change.value === undefined) deletions++;
-    if (deletions > plan.deleted || isConflict(pair, plannedAt)) yield 'unplanned';
-    else if (isLeased(pair)) {
-      waiting.push(pair);
-      waitingBytes += sizeOf([pair.original]);
-      if (waiting.length < WAITING_KEYS_MAX && waitingBytes < WAITING_BYTES_MAX) continue;
-      waitingBytes = 0;
-      yield* await leasedChanges(waiting.splice(0), leases);
-    } else if (change !== undefined) yield conditional(change, pair);
+  for await (const pairs of pages) {
+    const changes: Change[] = [];
+    for (const pair of pairs) {
+      const change = changeOf(pair, plan.deletesExtra);
+      if (change !== undefined && change.value === undefined) deletions++;
+      if (deletions > plan.deleted || isConflict(pair, plannedAt)) {
+        yield changes;
+        yield 'unplanned';
+        return;
+      }
+      if (isLeased(pair)) {
+        waiting.push(pair);
+        waitingBytes += sizeOf([pair.original]);
+        if (waiting.length < WAITING_KEYS_MAX && waitingBytes < WAITING_BYTES_MAX) continue;
+        waitingBytes = 0;
+        yield changes.splice(0);
+        yield await leasedChanges(waiting.splice(0), leases);
+      } else if (change !== undefined) changes.push(conditional(change, pair));
+    }
+    yield changes;
   }
-  yield* await leasedChanges(waiting, leases);
+  yield await leasedChanges(waiting, leases);
 }
 
 async function leasedChanges(pairs: readonly LeasedPair[], leases: LeaseCopies): Promise<Change[]> {
@@ -47,5 +56,5 @@ async function leasedChanges(pairs: readonly LeasedPair[], leases: LeaseCopies):
 }
 
 function conditional(change: Change, { copy }: Pair): Change {
-  return { ...change, modRevisionMax: copy?.modRevision ?? 0 };
+  return { modRevisionMax: copy?.modRevision ?? 0, ...change };
 }

@@ -85,7 +85,8 @@ test("no migration's state counts as a destination key", async () => {
   const cluster = new ScriptedCluster();
   for (const key of ['a', `${STATE_PREFIX}other`, 'state/runs/1-2']) cluster.write(key, 'v');
   const keys = [];
-  for await (const { key } of (await start(cluster, 'w')).store.destinationKeys({})) keys.push(key);
+  for await (const kvs of (await start(cluster, 'w')).store.destinationKeys({}))
+    keys.push(...kvs.map(({ key }) => key));
   assert.deepEqual(keys, ['a']);
 });
 

@@ -6,7 +6,7 @@ import { prefixRange } from '../client/calls/keys.js';
 import type { KeyValue } from '../wire/gen/mvccpb.js';
 import { BatchWriter, type Commit } from './batch-writer.js';
 import { Checkpoint, runOf, STATE_PREFIX, Superseded } from './checkpoint.js';
-import { scanKeys } from './key-scan.js';
+import { scanPages } from './key-scan.js';
 import type { MirrorOptions } from './mirror.js';
 import { advanced, type Position } from './position.js';
 import { Outdated } from './transfer-error.js';
@@ -96,13 +96,16 @@ export class PositionStore {
   }
 
   /** Without a revision, each page is read at the latest one, so that a compaction is harmless. */
-  async *destinationKeys({ keysOnly = false, revision = 0 }): AsyncGenerator<KeyValue, undefined> {
+  async *destinationKeys({
+    keysOnly = false,
+    revision = 0,
+  }): AsyncGenerator<KeyValue[], undefined> {
     const { destination, destinationPrefix } = this.options;
-    const keys = scanKeys(
+    const pages = scanPages(
       (page) => destination.range({ ...page, keysOnly, revision }),
       prefixRange(destinationPrefix),
     );
-    for await (const kv of keys) if (!this.isState(kv.key)) yield kv;
+    for await (const kvs of pages) yield kvs.filter(({ key }) => !this.isState(key));
   }
 
   private async tryClaim(position: Position): Promise<boolean> {
@@ -137,9 +140,10 @@ export class PositionStore {
     const runs = await checkpoint.storedRuns();
     const used = new Set<unknown>();
     let keys = 0;
-    for await (const kv of this.destinationKeys({ keysOnly: true })) {
-      used.add(runOf(runs, kv.modRevision)).add(runOf(runs, kv.createRevision));
-      keys++;
+    for await (const kvs of this.destinationKeys({ keysOnly: true })) {
+      for (const kv of kvs)
+        used.add(runOf(runs, kv.modRevision)).add(runOf(runs, kv.createRevision));
+      keys += kvs.length;
     }
     for (const run of runs) {
       if (used.has(run)) continue;

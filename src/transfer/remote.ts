@@ -1,6 +1,7 @@
 // One cluster of a transfer: retries temporary failures and names the cluster in permanent ones.
 
 import { type Client, EtcdError, type RequestOptions } from '../client/client.js';
+import { IS_COMPLETE } from '../client/calls/raw-requests.js';
 import { backoffMs, isRateLimited, isTemporary } from '../client/calls/transient.js';
 import type {
   RangeRequest,
@@ -62,7 +63,8 @@ export class Remote {
 
   /** The transaction may be applied more than once, unless its comparisons prevent that. */
   txn(request: Partial<TxnRequest>): Promise<TxnResponse> {
-    return this.retry((limit) => this.client.rpc.kv.txn(request, limit));
+    const complete = { [IS_COMPLETE]: true, ...request };
+    return this.retry((limit) => this.client.rpc.kv.txn(complete, limit));
   }
 
   /** Returns undefined after a temporary failure. */

@@ -7,6 +7,13 @@ import { type ExportRecord, type Fields, FORMAT, textOf, VERSION } from './expor
 const RECORD_FIELDS = ['key', 'key_base64', 'value', 'value_base64', 'lease', 'ttl'];
 const TTL_SECONDS_MAX = 9_000_000_000;
 const LINE_CHARS_MAX = 256 * 1_048_576;
+/** Short values share buffers of this size, because a buffer costs more than parsing its line. */
+const SHARED_BYTES = 262_144;
+const SHORT_TEXT_CHARS_MAX = 4096;
+/** One UTF-16 code unit takes at most this many bytes in UTF-8. */
+const CHAR_BYTES_MAX = 3;
+
+const encoder = new TextEncoder();
 
 export class ExportParser {
   /** Otherwise the text has one character per byte, and each line is decoded as UTF-8. */
@@ -19,6 +26,8 @@ export class ExportParser {
   /** The number of records before the header whose trailer is still due. */
   private sectionStart: number | undefined;
   private isEmpty = true;
+  /** The unused rest of the shared buffer. */
+  private unused = new Uint8Array(0);
   private readonly errorOf: (message: string) => Error;
 
   constructor(errorOf: (message: string) => Error) {
@@ -51,7 +60,7 @@ export class ExportParser {
   }
 
   private readLine(raw: string): void {
-    const text = this.isUtf16 ? raw : textOf(fromLatin1(raw));
+    const text = this.isUtf16 || !/[\x80-\xff]/.test(raw) ? raw : textOf(fromLatin1(raw));
     if (text === undefined || (!this.isUtf16 && text.includes('\0'))) {
       this.reject(
         'not UTF-8 text; decompress or convert the file, or use "snapshot restore" for a snapshot',
@@ -103,12 +112,12 @@ export class ExportParser {
     const unknown = Object.keys(fields).find((name) => !RECORD_FIELDS.includes(name));
     if (unknown !== undefined)
       this.reject(`unknown field ${JSON.stringify(unknown)}; expected ${RECORD_FIELDS.join(', ')}`);
-    const key = latin1(this.bytesOf(fields, 'key'));
+    const key = latin1(this.bytesOf('key', fields.key, fields.key_base64));
     if (key === '') this.reject('the key is empty');
     if (this.lineOfKey.has(key))
       this.reject(`duplicate of the key in line ${this.lineOfKey.get(key)}`);
     this.lineOfKey.set(key, this.lineNumber);
-    const value = this.bytesOf(fields, 'value');
+    const value = this.bytesOf('value', fields.value, fields.value_base64);
     const { lease = null, ttl = null } = fields;
     if (lease === null && ttl === null) {
       this.records.push({ key, value });
@@ -122,16 +131,26 @@ export class ExportParser {
     this.records.push({ key, value, lease: { id: lease ?? `line ${this.lineNumber}`, ttl } });
   }
 
-  private bytesOf(fields: Fields, name: string): Uint8Array {
-    const given = [name, `${name}_base64`].filter((field) => (fields[field] ?? null) !== null);
-    if (given.length !== 1) this.reject(`expected exactly one of "${name}" and "${name}_base64"`);
-    const text = fields[given[0]];
-    if (typeof text !== 'string') this.reject(`"${given[0]}" must be a string in double quotes`);
-    if (given[0] !== name)
-      return decodeAnyBase64(text) ?? this.reject(`"${given[0]}" is not valid base64`);
+  private bytesOf(name: string, plain: unknown = null, base64: unknown = null): Uint8Array {
+    if ((plain === null) === (base64 === null))
+      this.reject(`expected exactly one of "${name}" and "${name}_base64"`);
+    const text = plain ?? base64;
+    const given = plain === null ? `${name}_base64` : name;
+    if (typeof text !== 'string') this.reject(`"${given}" must be a string in double quotes`);
+    if (plain === null)
+      return decodeAnyBase64(text) ?? this.reject(`"${given}" is not valid base64`);
     if (/\p{Surrogate}/u.test(text))
       this.reject(`"${name}" has an unpaired surrogate; use "${name}_base64" for binary data`);
-    return utf8(text);
+    return text.length > SHORT_TEXT_CHARS_MAX ? utf8(text) : this.encodeShort(text);
+  }
+
+  private encodeShort(text: string): Uint8Array {
+    if (this.unused.length < CHAR_BYTES_MAX * text.length)
+      this.unused = new Uint8Array(SHARED_BYTES);
+    const { unused } = this;
+    const { written } = encoder.encodeInto(text, unused);
+    this.unused = unused.subarray(written);
+    return unused.subarray(0, written);
   }
 
   private reject(message: string): never {

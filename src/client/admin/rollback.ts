@@ -7,14 +7,16 @@
 // and re-creating one queues a client that no longer waits. Such changes need the caller's consent.
 
 import { bytesEqual, latin1 } from '../../base/bytes.js';
+import { CompareTarget, newCompare, newRequestOp } from '../../wire/gen/etcdserverpb.js';
 import type { RequestOptions } from '../calls/calls.js';
 import type { CoreScope } from '../core-scope.js';
 import { hasReason, invalidArgument } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
 import type { Keys } from '../calls/keys.js';
-import { del, get, put } from '../calls/operations.js';
-import { compare } from '../keyspace/txn.js';
+import { deleteRequest, get, type Operation, putRequest } from '../calls/operations.js';
+import type { Condition } from '../keyspace/txn.js';
 import { batches, exceedsLimit, writeInHalves } from './batches.js';
+import { mergeKeys, type Pages } from './key-merge.js';
 
 export interface RollbackChange {
   readonly action: 'create' | 'update' | 'delete';
@@ -49,8 +51,6 @@ export interface ApplyRollbackOptions extends RollbackOptions {
   readonly leased?: 'include' | 'skip' | undefined;
 }
 
-type Pages = AsyncIterable<readonly KeyValue[]> | Iterable<readonly KeyValue[]>;
-
 /** `keys` is the default of --max-txn-ops. */
 const BATCH = { keys: 128, bytes: 1_048_576 };
 
@@ -58,7 +58,7 @@ const BATCH = { keys: 128, bytes: 1_048_576 };
 export async function planRollback(
   scope: CoreScope,
   keys: Keys,
-  source: number | Pages,
+  source: number | Pages<KeyValue>,
   { onProgress, ...request }: RollbackOptions = {},
 ): Promise<RollbackPlan> {
   if (typeof source === 'number' && !(Number.isSafeInteger(source) && source > 0)) {
@@ -70,12 +70,15 @@ export async function planRollback(
   const expired: RollbackChange[] = [];
   const isAlive = new Map([[0n, true]]);
   let unchanged = 0;
-  for await (const change of pairs(wanted, scope.kv.scan(keys, request))) {
-    const lease = change.target?.lease ?? 0n;
-    if (isSame(change.current, change.target)) unchanged++;
-    else {
-      if (!isAlive.has(lease)) isAlive.set(lease, await leaseExists(scope, lease, request));
-      (isAlive.get(lease) ? changes : expired).push(change);
+  const merge = { keyOf: (kv: KeyValue) => latin1(kv.keyBytes), pairOf: changeOf };
+  for await (const page of mergeKeys([wanted, scope.kv.scan(keys, request)], merge)) {
+    for (const change of page) {
+      const lease = change.target?.lease ?? 0n;
+      if (isSame(change.current, change.target)) unchanged++;
+      else {
+        if (!isAlive.has(lease)) isAlive.set(lease, await leaseExists(scope, lease, request));
+        (isAlive.get(lease) ? changes : expired).push(change);
+      }
     }
     onProgress?.(unchanged + changes.length + expired.length);
   }
@@ -126,38 +129,36 @@ async function leaseExists(
   return (await scope.lookUpLease(id, request)).leftSeconds !== undefined;
 }
 
-async function* flatten(pages: Pages): AsyncGenerator<KeyValue, undefined> {
-  for await (const page of pages) yield* page;
-}
-
-/** Merges two sorted sequences by key. */
-async function* pairs(wanted: Pages, present: Pages): AsyncGenerator<RollbackChange> {
-  const targets = flatten(wanted);
-  const currents = flatten(present);
-  try {
-    let target = (await targets.next()).value;
-    let current = (await currents.next()).value;
-    for (;;) {
-      const targetKey = target && latin1(target.keyBytes);
-      const currentKey = current && latin1(current.keyBytes);
-      const isTargetFirst =
-        currentKey === undefined || (targetKey !== undefined && targetKey < currentKey);
-      const first = isTargetFirst ? target : current;
-      if (first === undefined) return;
-      const names = { key: first.key, keyBytes: first.keyBytes };
-      if (targetKey === currentKey) yield { ...names, action: 'update', current, target };
-      else if (isTargetFirst) yield { ...names, action: 'create', current: undefined, target };
-      else yield { ...names, action: 'delete', current, target: undefined };
-      if (isTargetFirst || targetKey === currentKey) target = (await targets.next()).value;
-      if (!isTargetFirst) current = (await currents.next()).value;
-    }
-  } finally {
-    await Promise.all([targets.return(undefined), currents.return(undefined)]);
-  }
+function changeOf(
+  { key, keyBytes }: KeyValue,
+  target?: KeyValue,
+  current?: KeyValue,
+): RollbackChange {
+  const action = target === undefined ? 'delete' : current === undefined ? 'create' : 'update';
+  return { action, key, keyBytes, current, target };
 }
 
 function sizeOf({ keyBytes, target }: RollbackChange): number {
   return 3 * keyBytes.length + (target?.value.length ?? 0);
+}
+
+/** Unlike `compare`, `put` and `del`, these two neither validate nor copy their arguments. */
+function conditionOf({ keyBytes, current }: RollbackChange): Condition {
+  const modRevision = current?.modRevision ?? 0;
+  return (space) =>
+    newCompare({ key: space.key(keyBytes), target: CompareTarget.mod, modRevision });
+}
+
+function operationOf({ keyBytes, target }: RollbackChange): Operation<undefined> {
+  return {
+    requestOf: (space) =>
+      target === undefined
+        ? newRequestOp({ requestDeleteRange: deleteRequest(space, keyBytes, {}) })
+        : newRequestOp({
+            requestPut: putRequest(space, keyBytes, target.value, { lease: target.lease }),
+          }),
+    resultOf: () => undefined,
+  };
 }
 
 /** Returns the conflicts, or undefined if the batch must be split to isolate them or to fit. */
@@ -168,13 +169,9 @@ async function tryWrite(
 ): Promise<readonly RollbackChange[] | undefined> {
   const isSingle = batch.length === 1;
   const steps = {
-    if: batch.map(({ keyBytes, current }) =>
-      compare(keyBytes, 'modRevision', '=', current?.modRevision ?? 0),
-    ),
+    if: batch.map(conditionOf),
     // biome-ignore lint/suspicious/noThenProperty: the name of a transaction's branch
-    then: batch.map(({ keyBytes, target }) =>
-      target === undefined ? del(keyBytes) : put(keyBytes, target.value, { lease: target.lease }),
-    ),
+    then: batch.map(operationOf),
     else: isSingle ? [get(batch[0].keyBytes)] : [],
   };
   try {

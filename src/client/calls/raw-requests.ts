@@ -36,6 +36,9 @@ export type RawField<Field> = Field extends Uint8Array
         ? bigint | string
         : Field;
 
+/** Marks a request of this codebase whose nested messages are complete, so that it needs no validation. */
+export const IS_COMPLETE = Symbol('isComplete');
+
 const REQUEST_TYPES = new Map(METHODS.map(({ path, request }) => [path, request]));
 const NOT_A_BYTE = /[\u0100-\uffff]/;
 const asEnumNumber = numberWhere('an enum name or number', (value) => (value | 0) === value);
@@ -49,7 +52,10 @@ export function checkedMethods<Table extends Record<string, Codecs<object, unkno
     const type = REQUEST_TYPES.get(method.path);
     if (type === undefined) return [name, method];
     const create = (given: unknown = {}): object => {
-      const request = checkMessage(type, given, 'request');
+      const request =
+        isRecord(given) && IS_COMPLETE in given
+          ? method.create(given)
+          : checkMessage(type, given, 'request');
       check(method.path, request);
       return request;
     };

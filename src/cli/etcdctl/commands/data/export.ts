@@ -18,7 +18,12 @@ import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
 import { prefixRange } from '../../../keys/key-range.js';
-import { BatchWriter, DEFAULT_TXN_OPS, sizeOf } from '../../../../transfer/batch-writer.js';
+import {
+  BatchWriter,
+  type Change,
+  DEFAULT_TXN_OPS,
+  sizeOf,
+} from '../../../../transfer/batch-writer.js';
 import { type ExportRecord, exportLines, parseExport } from '../../transfer/export-format.js';
 import { scanKeys } from '../../../../transfer/key-scan.js';
 import { TransferError } from '../../../../transfer/transfer-error.js';
@@ -140,15 +145,18 @@ export async function rehearse(
   report: (done: number) => void,
 ): Promise<void> {
   if (records.length === 0) return;
-  const writer = new BatchWriter(
-    ({ changes }, pack) => remote.txn({ failure: pack(changes) }),
-    DEFAULT_TXN_OPS,
-  );
+  let done = 0;
+  const writer = new BatchWriter(async ({ changes }, pack) => {
+    report(done);
+    await remote.txn({ failure: pack(changes) });
+    done += changes.length;
+  }, DEFAULT_TXN_OPS);
   const largest = records.reduce((a, b) => (sizeOf([b]) > sizeOf([a]) ? b : a));
-  for (const [i, { key, value }] of records.entries()) {
-    await writer.add({ changes: [{ key, value: key === largest.key ? value : EMPTY_BYTES }] });
-    report(i);
+  function* changes(): Generator<Change> {
+    for (const record of records)
+      yield { key: record.key, value: record === largest ? record.value : EMPTY_BYTES };
   }
+  await writer.addEach(changes());
   await writer.flush();
 }
 
@@ -176,10 +184,13 @@ async function writeRecords(
       ttl === undefined
         ? undefined
         : await remote.retry((limit) => remote.client.rpc.lease.leaseGrant({ ttl }, limit));
-    for (const { key, value } of group)
-      await writer.add({ changes: [{ key, value, lease: granted?.id ?? 0n }] });
+    await writer.addEach(putsOf(group, granted?.id ?? 0n));
     await writer.flush();
   }
+}
+
+function* putsOf(records: readonly ExportRecord[], lease: bigint): Generator<Change> {
+  for (const { key, value } of records) yield { key, value, lease };
 }
 
 function pathOf({ operands, command }: Invocation): string {
