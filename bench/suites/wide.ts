@@ -14,8 +14,9 @@ import { HTTP_ROWS } from '../wide/http-rows.js';
 import { LIBRARY_ROWS } from '../wide/library-rows.js';
 import type { Baseline, Row, Workload } from '../wide/row.js';
 import { Stage, type Toolset } from '../wide/stage.js';
+import { STREAM_ROWS } from '../wide/stream-rows.js';
 
-const ROWS = [...COMMAND_ROWS, ...GRPC_ROWS, ...HTTP_ROWS, ...LIBRARY_ROWS];
+const ROWS = [...COMMAND_ROWS, ...STREAM_ROWS, ...GRPC_ROWS, ...HTTP_ROWS, ...LIBRARY_ROWS];
 const GO_ETCD: Baseline = { name: 'Go etcd', programs: 'Go etcd' };
 const LARGE_FACTOR = 10;
 const DEFAULT_TARGET = 0.5;

@@ -13,7 +13,7 @@ const KEYS = [20_000, 'keys'] as const;
 const BINARY_KEYS = [2000, 'keys of 1 KiB'] as const;
 const GET = ['get', '--prefix', PREFIX];
 
-async function filledMember(stage: Stage, kind?: ValueKind): Promise<Member> {
+export async function filledMember(stage: Stage, kind?: ValueKind): Promise<Member> {
   return stage.member({ binary: OUR_ETCD, dataDir: (await dataSet(stage, kind)).dataDir });
 }
 
