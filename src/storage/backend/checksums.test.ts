@@ -5,7 +5,10 @@ import { test } from 'node:test';
 import { PATH, World } from '../../../test/doubles/backend-world.js';
 import { loggerTo } from '../../base/log.js';
 import { createPrng } from '../../host/prng.js';
+import { readMeta } from '../bolt/meta.js';
 import { viewOf } from '../bolt/page.js';
+import { PageChecksums } from '../bolt/page-checksums.js';
+import { Walk } from '../bolt/walk.js';
 import { pageChecksum } from '../bolt/xxh32.js';
 import { StreamChecksums } from '../bolt/stream-checksums.js';
 import { savedLoggedIndex } from './checksum-file.js';
@@ -92,6 +95,32 @@ for (const sizeBytes of [300, 9000]) {
     }
   });
 }
+
+test('a walk names each damaged page, wherever it is in a run of adjacent pages', () => {
+  const world = new World();
+  const backend = open(world);
+  for (let revision = 2; revision < 80; revision++)
+    backend.putRevision(revision, 0, false, record(revision, revision % 30 === 0 ? 9000 : 900));
+  world.commit(backend);
+  const image = Buffer.from(world.bytes());
+  const { pageSizeBytes, ...root } = readMeta(world.disk.open(PATH, { mode: 'read' }), 4096);
+  const file = { readAt: (target, at) => image.copy(target, 0, at) };
+  const checksums = new PageChecksums(pageSizeBytes, new Uint32Array(0));
+  checksums.record(viewOf(image), 0, 0, root.pagesEnd);
+  const walk = () => {
+    const pass = new Walk({ ...root, pageSizeBytes, file, checksums, visitors: new Map() });
+    pass.advance(() => false);
+    return pass;
+  };
+  const intact = walk();
+  const pages = [...Array(root.pagesEnd).keys()].slice(2).filter((page) => intact.isReached(page));
+  assert.ok(pages.length > 20);
+  for (const page of pages) {
+    image[(page + 1) * pageSizeBytes - 1] ^= 1;
+    assert.throws(walk, { message: `page ${page}: checksum mismatch` });
+    image[(page + 1) * pageSizeBytes - 1] ^= 1;
+  }
+});
 
 test('damage at rest is refused, even without the checksum file, until it is accepted', () => {
   const world = filled();

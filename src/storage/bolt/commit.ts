@@ -64,7 +64,7 @@ export class Commit {
 
   start(): void {
     if (this.isOver) return;
-    this.writes = joinRuns(this.task);
+    this.writes = joinRuns(this.task).map((run) => writeOf(this.task, run));
     if (this.task.syncFirst) this.sync(() => this.grow());
     else this.grow();
   }
@@ -160,10 +160,10 @@ export class Commit {
 }
 
 /** Writes in file order; pages that lie side by side in file and arena go together. */
-function joinRuns(task: CommitTask): Write[] {
-  const { arena, pageSizeBytes } = task;
+export function joinRuns(task: Pick<CommitTask, 'placed' | 'pageSizeBytes'>): PlacedPages[] {
+  const { pageSizeBytes } = task;
   const placed = [...task.placed].sort((a, b) => a.page - b.page);
-  const writes: Write[] = [];
+  const runs: PlacedPages[] = [];
   for (let i = 0; i < placed.length; ) {
     const first = placed[i] as PlacedPages;
     let pages = first.count;
@@ -174,11 +174,15 @@ function joinRuns(task: CommitTask): Write[] {
       pages += count;
       i++;
     }
-    const from = first.arenaPage * pageSizeBytes;
-    const bytes = arena.subarray(from, from + pages * pageSizeBytes);
-    writes.push({ bytes, positionBytes: first.page * pageSizeBytes });
+    runs.push({ page: first.page, count: pages, arenaPage: first.arenaPage });
   }
-  return writes;
+  return runs;
+}
+
+function writeOf({ arena, pageSizeBytes }: CommitTask, run: PlacedPages): Write {
+  const from = run.arenaPage * pageSizeBytes;
+  const bytes = arena.subarray(from, from + run.count * pageSizeBytes);
+  return { bytes, positionBytes: run.page * pageSizeBytes };
 }
 
 function follows(next: PlacedPages, first: PlacedPages, pages: number): boolean {

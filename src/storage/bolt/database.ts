@@ -15,7 +15,7 @@ import { startDiskTime } from '../disk-time.js';
 import type { SortedBatch } from './batch.js';
 import { Builder, type Built, type Root } from './build.js';
 import { ChecksumPass, type ChecksumSources, type OpenedChecksums } from './checksum-pass.js';
-import { Commit } from './commit.js';
+import { Commit, joinRuns } from './commit.js';
 import { Freelist } from './freelist.js';
 import { freelistExtent, readMeta } from './meta.js';
 import { DamagedFile, encodeMetaPage, type Meta, viewOf } from './page.js';
@@ -284,8 +284,9 @@ export class Database {
     const pages = this.checksums?.pages;
     if (pages === undefined) return;
     const view = viewOf(arena);
-    for (const { page, count, arenaPage } of placed) {
-      pages.record(view, arenaPage * this.pageSizeBytes, page, count);
+    const { pageSizeBytes } = this;
+    for (const { page, count, arenaPage } of joinRuns({ placed, pageSizeBytes })) {
+      pages.record(view, arenaPage * pageSizeBytes, page, count);
       this.digest = (this.digest + pages.sumOf(page, count)) >>> 0;
     }
     const freed = this.freelist.freedRuns();

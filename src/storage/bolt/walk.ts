@@ -299,8 +299,16 @@ export class Walk {
       const target = frame.window.subarray(from * pageSizeBytes, end * pageSizeBytes);
       const got = file.readAt(target, first * pageSizeBytes);
       if (got < target.length) throw new DamagedFile(`page ${first}: beyond the end of the file`);
+      this.verifyRun(frame.windowView, from * pageSizeBytes, first, end - from);
       from = end;
     }
+  }
+
+  /** Adjacent pages hash several times faster together. `loadAlone` verifies a page with overflow. */
+  private verifyRun(view: DataView, at: number, first: number, count: number): void {
+    const { checksums, pageSizeBytes } = this.options;
+    const endsInOverflow = pageOverflow(view, at + (count - 1) * pageSizeBytes) > 0;
+    checksums?.verify(view, at, first, endsInOverflow ? count - 1 : count);
   }
 
   /** Of the innermost frame: the ones above keep theirs. */
@@ -359,6 +367,7 @@ export class Walk {
     }
     if (got < bytes.length) throw new DamagedFile(`page ${page}: beyond the end of the file`);
     const view = viewOf(bytes);
+    this.options.checksums?.verify(view, 0, page, overflow + 1);
     this.check(page, view, 0, bytes.length);
     return { bytes, view, base: 0 };
   }
@@ -369,8 +378,7 @@ export class Walk {
   }
 
   private check(page: number, view: DataView, base: number, sizeBytes: number): void {
-    const { pagesEnd, pageSizeBytes, checksums } = this.options;
-    checksums?.verify(view, base, page, sizeBytes / pageSizeBytes);
+    const { pagesEnd } = this.options;
     const complaint = pageComplaint({ view, base, sizeBytes, id: page, pagesEnd });
     if (complaint !== undefined) throw new DamagedFile(complaint);
   }
