@@ -12,8 +12,8 @@
 // compactions may move on, their passes wait until the records here have been read.
 
 import { fail } from '../base/assert.js';
-import { crc32c } from '../base/crc32c.js';
 import type { Revision } from '../base/units.js';
+import { GatheredCrc } from '../storage/gathered-crc.js';
 import { TOMBSTONE_BYTES, writeRevision } from '../storage/revision-key.js';
 import type { RecordSource } from './record-source.js';
 import type { Progress, Slice, Work } from './work.js';
@@ -21,7 +21,6 @@ import type { Progress, Slice, Work } from './work.js';
 const BUCKET_NAME = new Uint8Array([0x6b, 0x65, 0x79]);
 /** A record costs about as much as looking at this many keys of the index. */
 const VISITS_PER_RECORD = 4;
-const PENDING_BYTES = 131_072;
 
 /** What of the store a hash needs. */
 type HashSource = Pick<RecordSource, 'backend' | 'index' | 'fields'>;
@@ -48,14 +47,13 @@ export interface CompactionHash {
 
 /** The checksum itself, fed with records in ascending order. */
 export class RecordHash {
-  private crc = crc32c(0, BUCKET_NAME);
-  /** Records are gathered here, because CRC-32C is several times faster on long inputs. */
-  private readonly pending = new Uint8Array(PENDING_BYTES);
-  private pendingBytes = 0;
+  private readonly crc = new GatheredCrc();
+  private readonly key = new Uint8Array(TOMBSTONE_BYTES);
   private readonly compacted: Revision;
 
   constructor(compacted: Revision) {
     this.compacted = compacted;
+    this.crc.add(BUCKET_NAME);
   }
 
   /** `isKept`: for records up to the compact revision, whether compaction leaves them. */
@@ -68,20 +66,12 @@ export class RecordHash {
   ): void {
     if (main <= this.compacted && !isKept) return;
     if (main === this.compacted && isTombstone) return;
-    if (this.pendingBytes + TOMBSTONE_BYTES + record.length > PENDING_BYTES) this.digest();
-    this.pendingBytes = writeRevision(this.pending, this.pendingBytes, main, sub, isTombstone);
-    if (this.pendingBytes + record.length > PENDING_BYTES) {
-      this.crc = crc32c(this.digest(), record);
-      return;
-    }
-    this.pending.set(record, this.pendingBytes);
-    this.pendingBytes += record.length;
+    this.crc.add(this.key, 0, writeRevision(this.key, 0, main, sub, isTombstone));
+    this.crc.add(record);
   }
 
   digest(): number {
-    this.crc = crc32c(this.crc, this.pending, 0, this.pendingBytes);
-    this.pendingBytes = 0;
-    return this.crc >>> 0;
+    return this.crc.digest();
   }
 }
 

@@ -7,14 +7,14 @@
 // Source: etcd server/storage/backend (Hash), schema (DefaultIgnores).
 
 import { fromLatin1, latin1 } from '../base/bytes.js';
-import { crc32c } from '../base/crc32c.js';
 import type { BucketObserver } from './backend/backend.js';
+import { GatheredCrc } from './gathered-crc.js';
 
 const OWN_KEYS: ReadonlySet<string> = new Set(['consistent_index', 'term', 'storageVersion']);
 
 export class DatabaseHash implements BucketObserver {
   private readonly takesOwnKeys: boolean;
-  private crc = 0;
+  private readonly crc = new GatheredCrc();
   private isMeta = false;
 
   /** `of` 'content': without what is each member's own. */
@@ -24,7 +24,7 @@ export class DatabaseHash implements BucketObserver {
 
   enter(bucket: string): void {
     this.isMeta = bucket === 'meta';
-    this.crc = crc32c(this.crc, fromLatin1(bucket));
+    this.crc.add(fromLatin1(bucket));
   }
 
   /** HOT: every record of the database passes here. */
@@ -37,10 +37,10 @@ export class DatabaseHash implements BucketObserver {
   ): void => {
     if (this.isMeta && !this.takesOwnKeys && OWN_KEYS.has(latin1(bytes, keyAt, valueAt))) return;
     // The value lies right behind the key.
-    this.crc = crc32c(this.crc, bytes, keyAt, valueAt + valueBytes);
+    this.crc.add(bytes, keyAt, valueAt + valueBytes);
   };
 
   digest(): number {
-    return this.crc >>> 0;
+    return this.crc.digest();
   }
 }
