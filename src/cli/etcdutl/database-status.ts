@@ -15,6 +15,7 @@ import { readMeta } from '../../storage/bolt/meta.js';
 import { DamagedFile, type Meta } from '../../storage/bolt/page.js';
 import { type BucketObserver, type ElementVisitor, Walk } from '../../storage/bolt/walk.js';
 import { ChecksumPass } from '../../storage/bolt/checksum-pass.js';
+import { readChecksumStamp } from '../../storage/bolt/page-checksums.js';
 import { ReachedPages } from '../../storage/bolt/reached-pages.js';
 import { DatabaseHash } from '../../storage/database-hash.js';
 
@@ -67,10 +68,11 @@ class StatusPass implements BucketObserver {
 
   run(): DatabaseStatus {
     const { file, meta } = this;
-    const checksums = new ChecksumPass(file, meta, {});
+    // A saved snapshot has no stamp to compare page checksums with.
+    const checksums = readChecksumStamp(file, meta) && new ChecksumPass(file, meta, {});
     const walk = new Walk({ ...meta, file, checksums, visitors: new Map(), observer: this });
     walk.advance(() => false);
-    checksums.finish(new ReachedPages(walk.reached));
+    checksums?.finish(new ReachedPages(walk.reached));
     return {
       hash: this.sum.digest(),
       revision: this.revisionsCount === 0 ? 0 : this.records.newestMain,
