@@ -20,6 +20,7 @@ export class Progress {
   }
 
   report(doneBytes: number, ofBytes: number): void {
+    if (!this.isDue()) return;
     const percent = Math.min(100, Math.floor((doneBytes * 100) / Math.max(ofBytes, 1)));
     this.tell(`${percent} % of ${sizeText(ofBytes)}`);
   }
@@ -32,9 +33,8 @@ export class Progress {
   }
 
   tell(state: string): void {
-    const nowMs = performance.now();
-    if (nowMs < this.nextMs || !process.stderr.isTTY) return;
-    this.nextMs = nowMs + EACH_MS;
+    if (!this.isDue()) return;
+    this.nextMs = performance.now() + EACH_MS;
     this.isShown = true;
     process.stderr.write(`${CLEAR_LINE}${this.what}: ${state}`);
   }
@@ -43,5 +43,9 @@ export class Progress {
     clearInterval(this.ticker);
     if (this.isShown) process.stderr.write(CLEAR_LINE);
     this.isShown = false;
+  }
+
+  private isDue(): boolean {
+    return process.stderr.isTTY && performance.now() >= this.nextMs;
   }
 }

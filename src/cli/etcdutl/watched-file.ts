@@ -5,6 +5,8 @@ import type { Progress } from '../command/progress.js';
 
 export class WatchedFile implements DiskFile {
   readonly path: string;
+  /** Without it, the store reads through the thread pool even what the kernel has cached. */
+  readonly isCached: DiskFile['isCached'];
   private readonly file: DiskFile;
   private readonly ofBytes: number;
   private readonly progress: Progress;
@@ -12,6 +14,7 @@ export class WatchedFile implements DiskFile {
 
   constructor(file: DiskFile, progress: Progress) {
     this.path = file.path;
+    this.isCached = file.isCached?.bind(file);
     this.file = file;
     this.ofBytes = file.sizeBytes();
     this.progress = progress;
