@@ -84,6 +84,8 @@ export async function buildConsole(root, build, isAnew) {
     target: ['chrome111', 'firefox115', 'safari16.4'],
     inject: [join(root, 'tools', 'build', 'web-buffer.mjs')],
     plugins: [WEB_MESSAGES, WITHOUT_UNUSED_CLASSES, WITHOUT_WEBASSEMBLY],
+    // Omits the declarations of class fields.
+    tsconfigRaw: { compilerOptions: { useDefineForClassFields: false, alwaysStrict: true } },
     minify: true,
     legalComments: 'none',
     logLevel: 'error',
