@@ -35,21 +35,25 @@ export function bytesField(name: string, bytes: Uint8Array): Fields {
     : { [`${name}_base64`]: encodeBase64(bytes, 'standard') };
 }
 
+/** Yields the lines of each page as one string, because each string costs a write. */
 export async function* exportLines(
   revision: number,
-  records: AsyncIterable<ExportRecord> | Iterable<ExportRecord>,
+  pages: AsyncIterable<readonly ExportRecord[]> | Iterable<readonly ExportRecord[]>,
 ): AsyncGenerator<string> {
   yield `${JSON.stringify({ format: FORMAT, version: VERSION, revision })}\n`;
   let count = 0;
-  for await (const { key, value, lease } of records) {
-    const fields = {
-      ...bytesField('key', fromLatin1(key)),
-      ...bytesField('value', value),
-      lease: lease?.id,
-      ttl: lease?.ttl,
-    };
-    yield `${printableJson(fields)}\n`;
-    count++;
+  for await (const records of pages) {
+    yield records.map(lineOf).join('');
+    count += records.length;
   }
   yield `${JSON.stringify({ count })}\n`;
+}
+
+function lineOf({ key, value, lease }: ExportRecord): string {
+  const fields = Object.assign(
+    /[^ -~]/.test(key) ? bytesField('key', fromLatin1(key)) : { key },
+    bytesField('value', value),
+    lease && { lease: lease.id, ttl: lease.ttl },
+  );
+  return `${printableJson(fields)}\n`;
 }

@@ -43,7 +43,7 @@ export async function exportKeys(
     keysOnly: true,
   });
   const revision = at ?? current;
-  async function* records(): AsyncGenerator<ExportRecord> {
+  async function* records(): AsyncGenerator<ExportRecord[]> {
     const leases = new Map<string | undefined, ExportRecord['lease']>();
     for await (const page of store.scan({ ...range, at: revision })) {
       report(`Exported ${countText(count - page.count)} of ${countText(count)} keys`);
@@ -56,7 +56,7 @@ export async function exportKeys(
           const lease = await readLease(store.gateway, id, signal);
           leases.set(id, { id: hexOf(id), ttl: Math.max(1, lease ? secondsLeft(lease) : 0) });
         }
-        yield { key, value, lease: leases.get(id) };
+        yield [{ key, value, lease: leases.get(id) }];
       }
     }
   }

@@ -33,7 +33,7 @@ const ENCODINGS: ((text: string) => Buffer)[] = [
 
 async function textOf(all: ExportRecord[]): Promise<string> {
   let text = '';
-  for await (const line of exportLines(7, all)) text += line;
+  for await (const line of exportLines(7, [all])) text += line;
   return text;
 }
 

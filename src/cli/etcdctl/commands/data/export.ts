@@ -32,6 +32,8 @@ import { remoteOf } from '../remotes.js';
 import { orphanObjection } from '../tenant-keys.js';
 
 const STANDARD_STREAM = '-';
+/** Keys and values are written together once they have this size. */
+const WRITE_BYTES = 65_536;
 
 export async function exportKeys(call: Invocation): Promise<void> {
   const path = pathOf(call);
@@ -46,11 +48,12 @@ export async function exportKeys(call: Invocation): Promise<void> {
   );
   range.revision ||= header?.revision ?? 0;
   const progress = new Progress('exporting');
-  async function* records(): AsyncGenerator<ExportRecord> {
+  async function* records(): AsyncGenerator<ExportRecord[]> {
     const ttls = new Map<bigint, number>();
+    let page: ExportRecord[] = [];
+    let pageBytes = 0;
     let done = 0;
     for await (const { key, value, lease: id } of scanKeys(remote.range, range)) {
-      progress.tell(`${done++} of ${count} keys`);
       if (id !== 0n && !ttls.has(id)) {
         const { ttl } = await remote.retry((limit) =>
           remote.client.rpc.lease.leaseTimeToLive({ id }, limit),
@@ -58,10 +61,18 @@ export async function exportKeys(call: Invocation): Promise<void> {
         ttls.set(id, Math.max(1, ttl));
       }
       const ttl = ttls.get(id);
-      yield ttl === undefined
-        ? { key, value }
-        : { key, value, lease: { id: id.toString(16), ttl } };
+      page.push(
+        ttl === undefined ? { key, value } : { key, value, lease: { id: id.toString(16), ttl } },
+      );
+      pageBytes += key.length + value.length;
+      if (pageBytes < WRITE_BYTES) continue;
+      done += page.length;
+      progress.tell(`${done} of ${count} keys`);
+      yield page;
+      page = [];
+      pageBytes = 0;
     }
+    yield page;
   }
   const hint = path.endsWith('/') ? '; the argument is a file, and --prefix chooses the keys' : '';
   try {
