@@ -110,8 +110,14 @@ function compileAndSave(path, bundle, source, when) {
   return script;
 }
 
+/** A command that changes V8's flags saves before that, because V8 would reject a later cache. */
 function afterSuccess(save) {
-  process.once('exit', (status) => status === 0 && save());
+  const onExit = (status) => status === 0 && save();
+  process.once('exit', onExit);
+  process.once('beforeV8Tuning', () => {
+    process.off('exit', onExit);
+    save();
+  });
 }
 
 function writeCache(path, source, script) {

@@ -42,6 +42,8 @@ export interface CommandRow<Call> {
   readonly takesNegativeNumbers?: boolean;
   /** The only words that may be its operands. */
   readonly operandWords?: readonly string[];
+  /** It streams a whole database, which needs other V8 settings. */
+  readonly isBulk?: boolean;
   /** Absent: the command only groups others. */
   readonly load?: () => Promise<(call: Call) => Promise<void>>;
 }

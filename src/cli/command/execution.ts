@@ -121,7 +121,9 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   try {
     refuseSurplus({ ...commandOf(path), name: names.slice(1).join(' ') }, parsed.operands, args);
     refuseFlagValueAsRangeEnd(commandOf(path), parsed.operands, args);
-    await (await load())(call);
+    const run = await load();
+    if (commandOf(path).isBulk) (await import('./bulk-tuning.js')).tuneForBulkData();
+    await run(call);
     return ExitCode.success;
   } catch (error) {
     const failure = await program.failureOf(error, call);

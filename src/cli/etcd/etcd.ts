@@ -27,7 +27,7 @@ import { openServerLog, type ServerLog } from '../log/server-log.js';
 import { openTracing } from './tracing.js';
 import { sandboxAdvice } from './unit-sandbox.js';
 import { optimizeSooner } from './tiering.js';
-import { tuneV8 } from './v8-tuning.js';
+import { tuneV8 } from '../command/v8-tuning.js';
 import { createNodeBackups } from '../../host/node/backup/node-backups.js';
 import { usableCores } from '../../host/node/node-limits.js';
 import { createNodeLogins } from '../../host/node/node-logins.js';

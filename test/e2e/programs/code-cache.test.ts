@@ -76,6 +76,14 @@ test('the code cache', async (t) => {
     assert.match((await put('--help')).stdout, HIT);
     fs.rmSync(own);
   });
+  await t.test('a command that changes V8 flags saves a file that V8 accepts', async () => {
+    const { clientUrl } = await startServer(t);
+    const env = { NODE_COMPILE_CACHE: join(root, 'bulk') };
+    const args = ['--require=./probe.cjs', 'bin/etcdctl', `--endpoints=${clientUrl}`, 'export'];
+    const run = () => promisify(execFile)(process.execPath, args, { cwd: root, env });
+    assert.match((await run()).stdout, WRITTEN);
+    assert.match((await run()).stdout, HIT);
+  });
   await t.test('a truncated file is replaced', async () => {
     fs.truncateSync(files()[0], fs.statSync(files()[0]).size - 100_000);
     assert.match(await start(), WRITTEN);

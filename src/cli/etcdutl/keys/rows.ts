@@ -16,6 +16,7 @@ export const KEY_COMMANDS: readonly CommandRow<Call>[] = [
     summary: 'Gets keys from a snapshot or a stopped member; -w yaml decodes Kubernetes objects',
     examples: '  etcdutl get backup.db /registry/deployments/shop/web -w yaml',
     flags: [...GET_FLAGS, HEX, DATA_DIR],
+    isBulk: true,
     load: async () => (await import('./key-commands.js')).get,
   },
   {

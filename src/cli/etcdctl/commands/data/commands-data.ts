@@ -107,6 +107,7 @@ const ROWS: readonly CommandRow[] = [
     operands: '[file]',
     summary: 'Writes keys and values as JSON Lines to a file or standard output',
     flags: [flag('prefix', 'string', 'Export only the keys with this prefix'), REVISION],
+    isBulk: true,
     load: async () => (await import('./export.js')).exportKeys,
   },
   {

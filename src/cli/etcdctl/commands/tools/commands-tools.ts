@@ -34,6 +34,7 @@ export const SNAPSHOT: CommandRow = {
       operands: '<filename>',
       summary: 'Stores an etcd node backend snapshot to a given file',
       examples: SNAPSHOT_EXAMPLES,
+      isBulk: true,
       load: async () => (await import('./snapshot.js')).save,
     },
     ...OFFLINE_SNAPSHOT_COMMANDS,
