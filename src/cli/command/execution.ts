@@ -15,7 +15,7 @@ import { helpText, usageText } from './help-text.js';
 import { Output, type Outputs } from './output.js';
 import { strayWarning } from '../../base/stray-characters.js';
 import { commandHint, flagHint } from './suggestions.js';
-import { refuseFlagValueAsRangeEnd, refuseSurplus } from './surplus.js';
+import { refuseFlagValueInRange, refuseSurplus } from './surplus.js';
 
 const PATH_OR_NAME = /(dir|file|cert|key|name|namespace|prefix|token|user|cluster|srv)$/;
 
@@ -120,7 +120,7 @@ async function execute<Call>(program: Program<Call>, args: readonly string[]): P
   });
   try {
     refuseSurplus({ ...commandOf(path), name: names.slice(1).join(' ') }, parsed.operands, args);
-    refuseFlagValueAsRangeEnd(commandOf(path), parsed.operands, args);
+    refuseFlagValueInRange(commandOf(path), typed);
     const run = await load();
     if (commandOf(path).isBulk) (await import('./bulk-tuning.js')).tuneForBulkData();
     await run(call);

@@ -84,6 +84,8 @@ export class FlagValues {
 export interface ParsedFlags {
   readonly given: ReadonlyMap<string, string>;
   readonly operands: readonly string[];
+  /** By operand index, the boolean flag without a value that directly precedes the operand. */
+  readonly bareFlags: ReadonlyMap<number, string>;
   readonly wantsHelp: boolean;
 }
 
@@ -95,12 +97,14 @@ export function parseFlags(
 ): ParsedFlags | string {
   const reader = new FlagReader(rows, args);
   const complaint = reader.read(takesNegativeNumbers);
-  return complaint ?? { given: reader.given, operands: reader.operands, wantsHelp: reader.help };
+  const { given, operands, bareFlags } = reader;
+  return complaint ?? { given, operands, bareFlags, wantsHelp: reader.help };
 }
 
 class FlagReader {
   readonly given = new Map<string, string>();
   readonly operands: string[] = [];
+  readonly bareFlags = new Map<number, string>();
   help = false;
   private readonly rows: readonly FlagRow[];
   private readonly args: readonly string[];
@@ -137,7 +141,7 @@ class FlagReader {
       this.rowOf((each) => each.name === SYNONYMS.get(name));
     if (row === undefined) return `unknown flag: --${maskUnknownFlag(name)}`;
     if (equals >= 0) return this.take(row, body.slice(equals + 1));
-    if (row.type === 'bool') return this.take(row, 'true');
+    if (row.type === 'bool') return this.takeBare(row);
     if (this.at >= this.args.length) return `flag needs an argument: ${arg}`;
     return this.take(row, this.args[this.at++] ?? '');
   }
@@ -157,7 +161,7 @@ class FlagReader {
         if (this.at < this.args.length) return this.take(row, this.args[this.at++] ?? '');
         return `flag needs an argument: '${letter}' in -${letters}`;
       }
-      const complaint = this.take(row, 'true');
+      const complaint = this.takeBare(row);
       if (complaint !== undefined) return complaint;
       letters = rest;
     }
@@ -166,6 +170,12 @@ class FlagReader {
 
   private rowOf(matches: (row: FlagRow) => boolean): FlagRow | undefined {
     return this.rows.find(matches);
+  }
+
+  private takeBare(row: FlagRow): string | undefined {
+    const isBeforeOperand = this.args[this.at]?.startsWith('-') === false;
+    if (isBeforeOperand) this.bareFlags.set(this.operands.length, `--${row.name}`);
+    return this.take(row, 'true');
   }
 
   private take(row: FlagRow, text: string): string | undefined {

@@ -3,6 +3,7 @@
 
 import type { AnyRow } from './command-row.js';
 import { badArguments } from './failure.js';
+import type { ParsedFlags } from './flag-set.js';
 
 /**
  * Empty operands carry no input. Neither does the `true` of `--cluster true`, because the flag alone
@@ -22,24 +23,24 @@ export function refuseSurplus(
   throw badArguments(`${name} has ${count} too many; ${advice}${operandLimit.advice}`);
 }
 
-const TRUE = /^(1|t|true|yes)$/i;
-const FALSE = /^(0|f|false|no)$/i;
+const TRUE = /^(1|t|y|true|yes|on)$/i;
+const FALSE = /^(0|f|n|false|no|off)$/i;
 
-/** In `del KEY --prev-kv true`, the flag's value would become the end of a range. */
-export function refuseFlagValueAsRangeEnd(
+/**
+ * In `del KEY --prev-kv true`, the flag's value would become the end of a range, and in
+ * `del --prev-kv True KEY` its start. A single character is a common start, as in `get --keys-only 0 z`.
+ */
+export function refuseFlagValueInRange(
   { operands: usage = '' }: Pick<AnyRow, 'operands'>,
-  operands: readonly string[],
-  args: readonly string[],
+  { operands, bareFlags }: ParsedFlags,
 ): void {
-  const end = operands.slice(1).find((operand) => TRUE.test(operand) || FALSE.test(operand));
-  if (!usage.includes('range_end') || end === undefined) return;
-  const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  // In `get 0 1 --limit 1`, the range has its own `1`.
-  const flags = own.filter((arg, at) => /^-[^=]+$/.test(arg) && own[at + 1] === end);
-  const count = args.filter((arg) => arg === end).length - Number(operands[0] === end);
-  if (flags.length === 0 || flags.length < count) return;
-  const [flag] = flags;
-  throw badArguments(
-    `${end} after ${flag} would be the end of a range; write ${flag}=${TRUE.test(end)}, or put the range before the flag`,
-  );
+  if (!usage.includes('range_end') || operands.length < 2) return;
+  for (const [index, flag] of bareFlags) {
+    const word = (operands[index] ?? '').trim();
+    const isBoolean = TRUE.test(word) || FALSE.test(word);
+    if (!isBoolean || (index === 0 && word.length === 1)) continue;
+    throw badArguments(
+      `${word} after ${flag} would be part of a range; write ${flag}=${TRUE.test(word)}, or put the range before the flag`,
+    );
+  }
 }

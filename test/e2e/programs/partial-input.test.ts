@@ -167,7 +167,7 @@ test('du fails if it cannot compare all directories, and works at a lower depth'
   assert.match(await ok('etcdctl du --depth 1'), /\/app\//);
 });
 
-test('the value of a boolean flag is not taken for the end of a range', async (t) => {
+test('the value of a boolean flag is not taken for a part of a range', async (t) => {
   const { ok, refuses } = await start(t);
   await ok('etcdctl put a 1 && etcdctl put b 2');
   for (const line of [
@@ -176,10 +176,16 @@ test('the value of a boolean flag is not taken for the end of a range', async (t
     'etcdctl del a --prev-kv True',
     'etcdctl del a --prev-kv yes',
     'etcdctl del a --prev-kv 1',
+    'etcdctl del a --prev-kv on',
+    'etcdctl del a --prev-kv y',
+    'etcdctl del a --prev-kv "true "',
+    'etcdctl del --prev-kv True b',
+    'etcdctl get a --limit 1 --keys-only 1',
     'etcdctl watch a --prev-kv true',
     `printf '\\ndel a --prev-kv true\\n\\n\\n' | etcdctl txn`,
   ])
-    await refuses(line, /would be the end of a range; write --[\w-]+=(true|false)/);
+    await refuses(line, /would be part of a range; write --(prev-kv|keys-only)=(true|false)/);
+  assert.equal(await ok('etcdctl get --print-value-only 0 z'), '1\n2\n');
   assert.equal(await ok('etcdctl del a --prev-kv=true'), '1\na\n1\n');
   assert.equal(await ok('etcdctl get a true --print-value-only'), '2\n');
 });

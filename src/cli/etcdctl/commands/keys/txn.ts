@@ -14,7 +14,7 @@ import { rangeRequestOf } from '../../../keys/range-request.js';
 import { quote } from '../../../command/go-text.js';
 import { usageText } from '../../../command/help-text.js';
 import type { Invocation } from '../../invocation.js';
-import { refuseFlagValueAsRangeEnd, refuseSurplus } from '../../../command/surplus.js';
+import { refuseFlagValueInRange, refuseSurplus } from '../../../command/surplus.js';
 import { putRequestOf } from './put.js';
 import { wordsOf } from '../words.js';
 import type { AnyRow } from '../../../command/command-row.js';
@@ -133,7 +133,7 @@ function operation(call: Invocation): (line: string, words?: string[]) => Promis
     const command = commandOf(found.path);
     if (!LINE_END.test(parsed.operands.slice(2).join(' ')))
       refuseSurplus(command, parsed.operands, words);
-    refuseFlagValueAsRangeEnd(command, parsed.operands, words);
+    refuseFlagValueInRange(command, parsed);
     return requestOf(call, command.name, parsed.operands, flags);
   };
 }
