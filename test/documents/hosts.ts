@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../harness/oracles.js';
 import { run } from '../harness/own-namespaces.js';
@@ -11,12 +11,24 @@ import { startS3 } from '../harness/s3-server.js';
 
 /** Their addresses are 10.0.0.1 and up. */
 const HOSTS = ['m1', 'm2', 'm3', 'm4', 'r1'];
+const HOSTS_FOLDER = '/mnt/hosts';
+const JOURNAL_LINES = 40;
 const READER_ADDRESS = '10.0.0.100';
 const OWN_FOLDERS = ['/var/lib', '/var/log', '/etc/default', '/etc/etcd'];
 
 /** Whether these commands log in to a host. */
 export function usesHosts(commands: string): boolean {
   return /\bssh [m$]/.test(commands);
+}
+
+/** The journals disappear with the namespaces, so a failed page prints their last lines. */
+export function printJournals(): void {
+  for (const name of HOSTS) {
+    const path = join(HOSTS_FOLDER, name, 'journal');
+    if (!existsSync(path)) continue;
+    const lines = readFileSync(path, 'utf8').split('\n').slice(-JOURNAL_LINES);
+    console.error(`The journal of ${name} ends with:\n${lines.join('\n')}`);
+  }
 }
 
 async function startHost(folder: string, name: string, address: string): Promise<void> {
@@ -49,7 +61,7 @@ function addEtcdUser(folder: string): void {
  * variables for the stand-ins. Returns a function that stops MinIO.
  */
 export async function startHosts(): Promise<() => Promise<unknown>> {
-  const folder = '/mnt/hosts';
+  const folder = HOSTS_FOLDER;
   mkdirSync(folder);
   mkdirSync('/etc/etcd', { recursive: true });
   run('mount -t tmpfs tmpfs /etc/systemd/system');

@@ -10,7 +10,7 @@ import { ROOT } from '../harness/oracles.js';
 import { cover, enterOwnNamespaces, run } from '../harness/own-namespaces.js';
 import { PageRun } from './page-run.js';
 import { blocksOf } from './blocks.js';
-import { startHosts, usesHosts } from './hosts.js';
+import { printJournals, startHosts, usesHosts } from './hosts.js';
 import { prerequisitesOf } from './pages.js';
 
 const ADDRESS = /\b10\.\d+\.\d+\.\d+\b/g;
@@ -34,6 +34,9 @@ if (stopHosts === undefined) {
 const page = new PageRun(pages);
 try {
   console.log(await page.run());
+} catch (error) {
+  printJournals();
+  throw error;
 } finally {
   await page.close();
   await stopHosts?.();
