@@ -20,6 +20,7 @@ import type { BalanceOptions } from './transport/balance.js';
 import { Caller, type Calls, type RequestOptions } from './calls/calls.js';
 import type { ClientPort } from './calls/call-port.js';
 import { CONNECTION } from './calls/connection-hint.js';
+import { type MetadataProvider, withMetadata } from './transport/call-metadata.js';
 import { CertsDirectory } from './transport/certs-directory.js';
 import { Connection } from './transport/connection.js';
 import { type Account, type AccountProvider, asAccountOption } from './transport/account.js';
@@ -28,12 +29,14 @@ import { invalidArgument } from './calls/etcd-error.js';
 import { KeySpace } from './calls/keys.js';
 import { checkRawRelease } from './recipes/claim.js';
 import { Scope } from './scope.js';
+import { Shutdown } from './keyspace/shutdown.js';
 import { ResponseWatch } from './keyspace/watch.js';
 import { fromUtf8 } from '../base/bytes.js';
 import {
   asBoolean,
   asBytes,
   asEndpoints,
+  asFunction,
   asName,
   asNumber,
   numberWhere,
@@ -80,6 +83,7 @@ export type {
 export type { ConnectionMessage } from './transport/balance.js';
 export type { Barrier, BarrierParticipant, DoubleBarrier } from './recipes/barriers.js';
 export type { Alarm, Alarms, MemberRef, Members, Snapshots } from './admin/cluster-admin.js';
+export type { MetadataProvider } from './transport/call-metadata.js';
 export type { CallMessage } from './transport/diagnostics.js';
 export type { PriorityQueue, Queue } from './recipes/queues.js';
 export type {
@@ -145,6 +149,8 @@ export interface ClientOptions<AccountOption = Unchecked> {
   readonly sendBytesMax?: number | undefined;
   /** Serializable reads never return a revision older than one that this client has seen. */
   readonly monotonicReads?: boolean | undefined;
+  /** Returns gRPC metadata such as `traceparent`. It runs for each call, in the caller's async context. */
+  readonly metadata?: MetadataProvider | undefined;
   /** Ports of another host than this Node process: a simulation, or a network in memory. */
   readonly host?: ClientHost | undefined;
   /** Instead of connections: a member in this program, as `etcd-ts/embed` gives it. */
@@ -193,6 +199,7 @@ const CLIENT_CHECKS: Checks = {
   receiveBytesMax: asNumber,
   sendBytesMax: asNumber,
   monotonicReads: asBoolean,
+  metadata: asFunction,
   host: (value, name) =>
     isRecord(value) && 'timers' in value
       ? value
@@ -228,7 +235,7 @@ export class Client extends Scope {
     const endpoints = initialEndpoints(options, tls);
     const { connection, hold } = transportOf(options, endpoints);
     const caller = new Caller(
-      withDiagnostics(hold?.track(connection) ?? connection),
+      withDiagnostics(withMetadata(hold?.track(connection) ?? connection, options.metadata)),
       options.timeoutMs ?? CLIENT_TIMEOUT_MS,
       options.monotonicReads,
     );
@@ -332,7 +339,7 @@ export class Client extends Scope {
     return this;
   }
 
-  /** Ends every call and connection; calls under way are rejected with Canceled. */
+  /** Ends every call and connection at once. Calls in flight reject, and sessions stay for their TTL. */
   close(): void {
     this.closed.abort();
     this.connection.close();
@@ -343,8 +350,10 @@ export class Client extends Scope {
     this.close();
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.close();
+  /** Revokes the client's own sessions, for at most 5 s, and then closes it. */
+  [Symbol.asyncDispose](): Promise<void> {
+    this.closed.abort();
+    return this.caller.part(Shutdown).disposeClient(() => this.close());
   }
 }
 

@@ -1,14 +1,15 @@
 // The API that the gRPC client and the web client share: keys, watches, caches and leases.
 
 import type { LeaseKeepAliveResponse } from '../wire/gen/etcdserverpb.js';
-import { asReference, asSeconds, checkOptions, asFunction } from './calls/arguments.js';
-import { Cache } from './keyspace/cache.js';
+import { asReference, asSeconds, checkOptions } from './calls/arguments.js';
+import type { Cache } from './keyspace/cache.js';
 import type { Caller, RequestOptions } from './calls/calls.js';
 import { type Key, type Keys, type KeySpace, keyText } from './calls/keys.js';
 import { Kv } from './keyspace/kv.js';
 import { leaseMethods } from '../wire/gen/methods.js';
 import { type LeaseLike, unlessIndex } from './calls/operations.js';
 import {
+  awaitSession,
   grantLease,
   keepAliveResponses,
   type Lease,
@@ -23,7 +24,8 @@ import {
 import { Watch, type WatchOptions } from './keyspace/watch.js';
 import type { Unchecked } from './calls/unchecked.js';
 import { Printable } from './calls/printable.js';
-import { PARSE_CHECKS, ParsedCache, type ParseOptions } from './keyspace/parsed-cache.js';
+import { openCache } from './keyspace/cache-start.js';
+import type { ParsedCache, ParseOptions } from './keyspace/parsed-cache.js';
 
 export class CoreScope extends Printable {
   protected readonly caller: Caller;
@@ -64,10 +66,7 @@ export class CoreScope extends Printable {
     keys: Keys,
     given?: Partial<ParseOptions<unknown>>,
   ): Promise<Cache | ParsedCache<unknown>> {
-    const { parse, format, onInvalid, ...options } = checkOptions(given, PARSE_CHECKS);
-    if (format ?? onInvalid) asFunction(parse, 'options.parse');
-    const cache = await Cache.open(this.caller, this.space, keys, options);
-    return parse === undefined ? cache : new ParsedCache(cache, { parse, format, onInvalid });
+    return openCache(this.caller, this.space, keys, given);
   }
 
   /** The same API for the keys under a prefix, which it hides. */
@@ -129,7 +128,10 @@ export class CoreScope extends Printable {
 
   /** A lease that is renewed until it is closed or the cluster is unreachable for its TTL. */
   async openSession(options?: SessionOptions<LeaseLike>): Promise<Session> {
-    return openSession(this.caller, checkOptions(options, SESSION_CHECKS));
+    const checked = checkOptions(options, SESSION_CHECKS);
+    return checked.timeoutMs === undefined
+      ? openSession(this.caller, checked)
+      : awaitSession(this.caller, 'a session', checked);
   }
 
   /** Renews a lease and yields each response. Throws `leaseNotFound` when it may have expired. */

@@ -21,7 +21,8 @@ scenario(
   'a cache keeps the last valid value, and reports invalid ones',
   1,
   async (_cluster, client) => {
-    await client.kv.txn({ then: [put('a', '1'), put('b', '{')] });
+    await client.kv.put('a', '1');
+    await client.kv.put('b', '{');
     const log = [];
     const onInvalid = ({ key, kv, error }) => log.push(`${key}=${kv} ${error.name}`);
     const cache = await client.cache({ prefix: '' }, { parse, onInvalid });
@@ -43,7 +44,7 @@ scenario(
       'put a 1>0 of 2',
       'put c undefined>3 of 2',
     ]);
-    assert.deepEqual([cache.invalid, cache.revision], [[], 4]);
+    assert.deepEqual([cache.invalid, cache.revision], [[], 5]);
     assert.deepEqual(await change(del('a')), ['delete a 0>undefined of 1']);
     assert.equal(cache.get('a'), undefined);
     await cache[Symbol.asyncDispose]();

@@ -21,10 +21,10 @@ const WITHOUT_UNUSED_CLASSES = {
   name: 'without-unused-classes',
   setup({ onResolve, onLoad }) {
     const namespace = 'omitted';
-    const filter = /\/(keyspace\/(watch|cache|parsed-cache)|streams\/renewal)\.js$/;
+    const filter = /\/(keyspace\/(watch|cache-start|shutdown)|streams\/renewal)\.js$/;
     onResolve({ filter }, ({ path }) => ({ path, namespace }));
     onLoad({ filter: /^/, namespace }, () => ({
-      contents: 'export let Watch, Cache, ParsedCache, PARSE_CHECKS, Renewal, asDelta, increment;',
+      contents: 'export let Watch, openCache, Shutdown, Renewal, asDelta, increment;',
     }));
     // Rollback needs `kv`, but not its counters.
     onResolve({ filter: /^\.\/counter\.js$/ }, ({ path, importer }) =>
@@ -37,7 +37,7 @@ const WITHOUT_UNUSED_CLASSES = {
         : undefined,
     );
     onLoad({ filter: /^/, namespace: 'no-session' }, ({ path, pluginData: resolveDir }) => ({
-      contents: `export * from '${path}'; export let openSession, keepAliveResponses, SESSION_CHECKS;`,
+      contents: `export * from '${path}'; export let openSession, awaitSession, keepAliveResponses, SESSION_CHECKS;`,
       resolveDir,
     }));
     // Only the lookup of an error's `compactRevision` needs the resuming watcher. The console never shows it.

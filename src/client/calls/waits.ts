@@ -1,5 +1,7 @@
 // Deadlines and abort signals for operations that consist of several calls.
 
+import { CLIENT_TIMEOUT_MS } from '../../base/limits.js';
+import { warnOnce } from '../../host/warnings.js';
 import type { Caller, RequestOptions } from './calls.js';
 import { EtcdError, rejection } from './etcd-error.js';
 import { TIMED_OUT } from './statuses.js';
@@ -90,6 +92,30 @@ export function sleep(
     timer.cancel();
     wakers?.delete(wake);
   });
+}
+
+/**
+ * Repeats the first request of a wait until the deadline, of which there is none by default. A wrong
+ * endpoint would then look like a long wait, so an attempt that fails after 10 s causes a warning.
+ */
+export function outlastingOutage<Result>(
+  caller: Caller,
+  subject: string,
+  options: RequestOptions,
+  work: (limits: RequestOptions) => Promise<Result>,
+): Promise<Result> {
+  const { timeoutMs } = options;
+  const { clock } = caller.connection.host;
+  const warnsFromUs = clock.monotonicUs() + CLIENT_TIMEOUT_MS * 1000;
+  const warn = (error: unknown): never => {
+    const isOutage = error instanceof EtcdError && isTransient(caller.connection, error);
+    if (isOutage && timeoutMs === undefined && clock.monotonicUs() >= warnsFromUs)
+      warnOnce(`etcdclient: ${subject} is waiting for the cluster: ${error.hint ?? error.message}`);
+    throw error;
+  };
+  return withDeadline(caller, options, undefined, (limits) =>
+    persistently(caller, limits, () => work({ ...limits, timeoutMs }).catch(warn)),
+  );
 }
 
 /** Repeats idempotent work while members fail, until the signal aborts. */

@@ -18,7 +18,7 @@ import { type Key, type KeyRange, type Keys, type KeySpace, keyText } from '../c
 import { Printable } from '../calls/printable.js';
 import { readRange } from '../streams/read-range.js';
 import { read, readPages } from './reads.js';
-import { persistently, sleep, withDeadline } from '../calls/waits.js';
+import { outlastingOutage, persistently, sleep, withDeadline } from '../calls/waits.js';
 import type { WatchEvent } from './watch.js';
 import { Watcher } from '../streams/watcher.js';
 import { type CacheEntry, isSame, newEntry, readEntry } from './cache-entry.js';
@@ -43,13 +43,16 @@ export type CacheEvent =
   | (WatchEvent & { readonly type: 'put' })
   | { readonly type: 'delete'; readonly kv: DeletedKey; readonly previous: KeyValue | undefined };
 
+/** `isReload`: the events are differences from an earlier state, and may omit writes in between. */
+type View = (events: readonly CacheEvent[], isReload: boolean) => void;
+
 export class Cache extends Printable implements Iterable<KeyValue> {
   private readonly caller: Caller;
   private readonly space: KeySpace;
   private readonly range: KeyRange;
   private readonly entries = new Map<string, CacheEntry>();
   private readonly listeners = new Listeners<CacheEvent>();
-  private view: ((events: readonly CacheEvent[]) => void) | undefined;
+  private view: View | undefined;
   private readonly waiters = new Set<() => void>();
   private readonly ended = newLifetime();
   /** Undefined while the range is being loaded. */
@@ -59,7 +62,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   /** Aborts when the cache is closed or fails permanently. Reads then throw its reason. */
   readonly signal: AbortSignal = this.ended.signal;
 
-  private constructor(caller: Caller, space: KeySpace, keys: Keys) {
+  constructor(caller: Caller, space: KeySpace, keys: Keys) {
     super();
     this.caller = caller;
     this.space = space;
@@ -73,15 +76,37 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     options: RequestOptions,
   ): Promise<Cache> {
     const cache = new Cache(caller, space, keys);
-    // A given timeout covers all pages together, and the default one each page.
-    await withDeadline(caller, options, undefined, (limits) =>
-      cache.load({ ...options, ...limits }),
-    );
+    await Cache.start(cache, options);
     return cache;
   }
 
+  /** The first load. A given timeout covers all pages together, and the default one each page. */
+  static start(
+    cache: Cache,
+    options: RequestOptions,
+    retries = options.timeoutMs !== undefined,
+  ): Promise<void> {
+    if (!retries) return cache.load(options);
+    return outlastingOutage(cache.caller, 'a cache', options, (limits) => cache.load(limits));
+  }
+
+  /** For a cache whose first load has failed. */
+  static startInBackground(cache: Cache): void {
+    cache.loadInBackground(0);
+  }
+
+  /** Before the first load, which then reports its differences from these keys. */
+  static preload(cache: Cache, kvs: readonly Message[]): void {
+    for (const kv of kvs) cache.entries.set(kv.key, newEntry(kv, cache.space.prefix));
+  }
+
+  /** The key as the cache stores it, without the prefix of its scope. Throws if it is not cached. */
+  static keyOf(cache: Cache, key: Key): string {
+    return cache.storedKey(key).slice(cache.space.prefix.length);
+  }
+
   /** For a class that is built on a cache: `view` receives whole revisions, before any listener. */
-  static setView(cache: Cache, view: (events: readonly CacheEvent[]) => void): void {
+  static setView(cache: Cache, view: View): void {
     cache.view = view;
   }
 
@@ -97,13 +122,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
 
   /** Takes the whole key, including the cached prefix. */
   get(key: Key): KeyValue | undefined {
-    this.signal.throwIfAborted();
-    const bytes = this.space.key(key);
-    const { key: start, rangeEnd } = this.range;
-    const isCached = bytes === start || (bytes > start && (rangeEnd === '\0' || bytes < rangeEnd));
-    return isCached
-      ? readEntry(this.entries.get(bytes))
-      : rejectArgument('key', 'in the cached range', key);
+    return readEntry(this.entries.get(this.storedKey(key)));
   }
 
   has(key: Key): boolean {
@@ -164,6 +183,12 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     this.close();
   }
 
+  private storedKey(key: Key): string {
+    this.signal.throwIfAborted();
+    const bytes = this.space.key(key);
+    return isInRange(bytes, this.range) ? bytes : rejectArgument('key', 'in the cached range', key);
+  }
+
   private async load(options: RequestOptions): Promise<void> {
     const stored = new Map<string, Message>();
     let revision = 0;
@@ -190,7 +215,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
       if (!isSame(this.entries.get(kv.key), kv)) changes.push({ type: EventType.put, kv });
     }
     this.follow(revision, newest);
-    this.apply(changes, revision);
+    this.apply(changes, revision, this.revision > 0 || this.entries.size > 0);
   }
 
   private follow(revision: number, knownChange: Message | undefined): void {
@@ -242,7 +267,7 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     });
   }
 
-  private apply(changes: readonly Change[], revision: number): void {
+  private apply(changes: readonly Change[], revision: number, isReload = false): void {
     const events = changes.map(({ type, kv: message = newKeyValue() }) => {
       const entry = newEntry(message, this.space.prefix);
       const previous = this.entries.get(message.key);
@@ -258,7 +283,11 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     if (revision !== this.revision) this.wake();
     this.currentRevision = revision;
     this.caller.observe(revision);
-    if (events.length > 0) this.view?.(events.map((newEvent) => newEvent()));
+    if (events.length > 0)
+      this.view?.(
+        events.map((newEvent) => newEvent()),
+        isReload,
+      );
     for (const newEvent of events) this.listeners.emit(newEvent);
   }
 
@@ -269,6 +298,10 @@ export class Cache extends Printable implements Iterable<KeyValue> {
   private reload(delayMs = 0): void {
     if (this.watcher === undefined) return;
     this.stopWatching();
+    this.loadInBackground(delayMs);
+  }
+
+  private loadInBackground(delayMs: number): void {
     const options = { signal: this.signal };
     const subject = `the cache of ${JSON.stringify(keyText(this.range.key))}`;
     const load = async (): Promise<void> => {
@@ -290,4 +323,8 @@ export class Cache extends Printable implements Iterable<KeyValue> {
     this.listeners.clear();
     this.ended.abort(reason);
   }
+}
+
+export function isInRange(key: string, { key: start, rangeEnd }: KeyRange): boolean {
+  return key === start || (key > start && (rangeEnd === '\0' || key < rangeEnd));
 }

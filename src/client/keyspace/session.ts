@@ -12,7 +12,7 @@ import { Inbox } from '../calls/inbox.js';
 import { leaseMethods } from '../../wire/gen/methods.js';
 import { type LeaseLike, leaseIdOf } from '../calls/operations.js';
 import { Renewal } from '../streams/renewal.js';
-import { bounded, remaining } from '../calls/waits.js';
+import { bounded, outlastingOutage, remaining } from '../calls/waits.js';
 import {
   asReference,
   asSeconds,
@@ -22,6 +22,8 @@ import {
 } from '../calls/arguments.js';
 import { Printable, withJson } from '../calls/printable.js';
 import { newLifetime } from '../calls/signals.js';
+import { CLOSED } from '../calls/statuses.js';
+import { Shutdown } from './shutdown.js';
 import type { Unchecked } from '../calls/unchecked.js';
 
 export interface Lease {
@@ -116,10 +118,13 @@ export class Session extends Printable implements Lease {
   private readonly lost = newLifetime(() => this.renewal.checkExpiry());
   /** `close` was called, and no revocation has succeeded yet. */
   private isRevocationDue = false;
+  /** Undefined if the lease existed before the session, and so may have other users. */
+  private readonly shutdown: Shutdown | undefined;
 
-  constructor(caller: Caller, lease: Lease, grantedUs: number) {
+  constructor(caller: Caller, lease: Lease, grantedUs: number, isOwn: boolean) {
     super();
     this.caller = caller;
+    this.shutdown = isOwn ? caller.part(Shutdown) : undefined;
     this.id = lease.id;
     this.ttlSeconds = lease.ttlSeconds;
     const { lost } = this;
@@ -131,11 +136,20 @@ export class Session extends Printable implements Lease {
       {
         onLost: (status) => {
           caller.expiries.delete(this.renewal);
+          this.shutdown?.onLeft(this);
           lost.abort(connection.errorOf(status));
         },
       },
     );
     caller.expiries.add(this.renewal);
+    this.shutdown?.onOpened(this, () => this.renewal.lose(CLOSED));
+  }
+
+  /** Like `leave`, for a lease that is no longer needed: `close` and the client's disposal revoke it. */
+  static retire(session: Session): void {
+    session.isRevocationDue = true;
+    session.shutdown?.onRevocationDue(session);
+    session.leave();
   }
 
   toJSON(): object {
@@ -143,13 +157,14 @@ export class Session extends Printable implements Lease {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
+    return this.caller.part(Shutdown).dispose('a session', this.close());
   }
 
   /** No longer kept alive; the lease ends by itself, and what stands on it. */
   leave(): void {
     this.renewal.stop();
     this.caller.expiries.delete(this.renewal);
+    this.shutdown?.onLeft(this);
     const message = 'etcdclient: the session was closed';
     this.lost.abort(
       this.caller.connection.errorOf({ code: Code.canceled, message, reason: 'sessionClosed' }),
@@ -159,8 +174,7 @@ export class Session extends Printable implements Lease {
   /** Ends the lease now, and with it what stands on it. */
   async close(given?: RequestOptions): Promise<void> {
     const options = checkOptions(given);
-    this.isRevocationDue ||= !this.renewal.isStopped;
-    this.leave();
+    if (!this.renewal.isStopped) Session.retire(this);
     if (!this.isRevocationDue) return;
     const { signal, ...rest } = options;
     try {
@@ -171,6 +185,7 @@ export class Session extends Printable implements Lease {
       if (!(error instanceof EtcdError && error.reason === 'leaseNotFound')) throw error;
     }
     this.isRevocationDue = false;
+    this.shutdown?.onRevoked(this);
   }
 }
 
@@ -204,12 +219,31 @@ export async function openSession(caller: Caller, options: SessionOptions): Prom
   const limits = { ...options, ...caller.optionsOf(options, true) };
   const rest = (): RequestOptions => remaining(caller, limits, startUs);
   for (;;) {
+    throwIfShuttingDown(caller);
     const { lease, grantedUs } = await obtainLease(caller, { ...options, ...rest() });
     // After a failover little of the TTL may be certain, and the session would abort at once.
     const isFresh = clock.monotonicUs() - grantedUs < (lease.ttlSeconds * 1e6) / 3;
     const renewedUs = isFresh ? grantedUs : await renewOnce(caller, lease.id, rest());
-    if (renewedUs !== undefined) return new Session(caller, lease, renewedUs);
+    // Nothing stands on a new lease yet, so it may expire by itself.
+    throwIfShuttingDown(caller);
+    if (renewedUs !== undefined)
+      return new Session(caller, lease, renewedUs, options.lease === undefined);
   }
+}
+
+/** Like `openSession`, but retries through an outage, and has no deadline by default. */
+export function awaitSession(
+  caller: Caller,
+  subject: string,
+  options: SessionOptions,
+): Promise<Session> {
+  return outlastingOutage(caller, subject, options, (limits) =>
+    openSession(caller, { ...options, ...limits }),
+  );
+}
+
+function throwIfShuttingDown(caller: Caller): void {
+  if (caller.part(Shutdown).hasBegun) throw caller.connection.errorOf(CLOSED);
 }
 
 async function obtainLease(

@@ -5,6 +5,7 @@
 
 import { Code } from '../../base/errors.js';
 import { CLIENT_CLEANUP_WAIT_MS } from '../../base/limits.js';
+import { inCurrentContext } from '../../host/async-context.js';
 import type { CallOptions, ClientCall, GrpcStatus } from '../../rpc/grpc/grpc-channel.js';
 import { isAccessLoss } from '../calls/access-loss.js';
 import type { Caller, RequestOptions } from '../calls/calls.js';
@@ -14,6 +15,7 @@ import { KeyQueue } from './key-queue.js';
 import { keyOf, type LineOptions, type Place, PlaceInLine, releaseKey } from '../streams/line.js';
 import { LocalWaiters } from '../streams/local-waiters.js';
 import type { Session } from '../keyspace/session.js';
+import { Shutdown } from '../keyspace/shutdown.js';
 import { hasReason, rejection, type EtcdError, withHint } from '../calls/etcd-error.js';
 import { bounded } from '../calls/waits.js';
 import { onAbort, newLifetime } from '../calls/signals.js';
@@ -140,7 +142,13 @@ export class Claim {
     if (status !== undefined && status.code !== Code.ok) throw caller.connection.errorOf(status);
   }
 
-  private readonly start = (): void => {
+  /** Waits for a release at the end of an `await using` block. */
+  dispose(release: Promise<void>): Promise<void> {
+    return this.caller.part(Shutdown).dispose('a lock or leadership', release);
+  }
+
+  /** The release of an earlier contender may call this, in the context of another request. */
+  private readonly start = inCurrentContext((): void => {
     const { connection } = this.caller;
     if (this.session.signal.aborted) return;
     this.line = new PlaceInLine(
@@ -158,7 +166,7 @@ export class Claim {
         },
       },
     );
-  };
+  });
 
   private hold(place: Place): void {
     const { connection } = this.caller;

@@ -193,7 +193,7 @@ export class Leadership extends Printable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.resign();
+    return this.claim.dispose(this.resign());
   }
 
   /** Another value for the others to see; fails with `election: not leader` when it was lost. */

@@ -26,7 +26,8 @@ import { keyText } from '../calls/keys.js';
 import { newLifetime, onAbort, whileLinked } from '../calls/signals.js';
 import { isTransient } from '../calls/transient.js';
 import { bounded, persistently, sleep } from '../calls/waits.js';
-import { openSession, revokeLease, type Session } from '../keyspace/session.js';
+import { openSession, Session } from '../keyspace/session.js';
+import { Shutdown } from '../keyspace/shutdown.js';
 import type { Place } from '../streams/line.js';
 import type { Claim } from './claim.js';
 import { type LeaderRun, processOf } from './client-process.js';
@@ -115,7 +116,10 @@ export class LeaderLoop {
         if (!this.mayRetry(error)) throw error;
         onRetry(error);
       } finally {
-        await this.endSession().catch(() => undefined);
+        // The next term repeats a failed revocation. The last one is part of the program's shutdown.
+        const ended = this.endSession();
+        if (signal?.aborted) await this.caller.part(Shutdown).dispose('a leadership', ended);
+        else await ended.catch(() => undefined);
       }
       await sleep(this.caller, PAUSE_MS, signal).catch(() => undefined);
     }
@@ -139,7 +143,8 @@ export class LeaderLoop {
     const run = newLifetime(() => claim.signal.aborted);
     await whileLinked(run, [claim.signal, signal], async () => {
       try {
-        await this.workAlone({ session, claim, place }, run.signal);
+        const work = this.workAlone({ session, claim, place }, run.signal);
+        await this.caller.part(Shutdown).protect(session, work);
         run.signal.throwIfAborted();
       } catch (error) {
         // The work's own denial is a mistake in the setup, unless the election is denied too.
@@ -149,7 +154,7 @@ export class LeaderLoop {
         throw run.signal.aborted ? run.signal.reason : error;
       } finally {
         // This aborts whatever the work has left running.
-        session.leave();
+        Session.retire(session);
       }
     });
   }
@@ -217,12 +222,8 @@ export class LeaderLoop {
 
   private async endSession(signal?: AbortSignal): Promise<void> {
     if (this.session === undefined) return;
-    this.session.leave();
-    try {
-      await revokeLease(this.caller, this.session, { signal, timeoutMs: REVOKE_TIMEOUT_MS });
-    } catch (error) {
-      if (!hasReason(error, 'leaseNotFound')) throw error;
-    }
+    Session.retire(this.session);
+    await this.session.close({ signal, timeoutMs: REVOKE_TIMEOUT_MS });
     this.session = undefined;
   }
 

@@ -15,7 +15,7 @@ import { Claim, type ClaimOptions, NO_RESPONSE_HINT, releaseLimits } from './cla
 import { type Place } from '../streams/line.js';
 import {
   asSession,
-  openSession,
+  awaitSession,
   SESSION_CHECKS,
   Session,
   type SessionOptions,
@@ -90,7 +90,7 @@ export class Lock extends Printable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.unlock();
+    return this.claim.dispose(this.unlock());
   }
 
   /** The next one may go on. Harmless when the lock was lost. */
@@ -122,7 +122,7 @@ export async function tryLock(
 
 async function openOwnSession(caller: Caller, options: LockOptions): Promise<Session> {
   try {
-    return await openSession(caller, options);
+    return await awaitSession(caller, 'a lock', options);
   } catch (error) {
     const isTimeout = error !== options.signal?.reason && hasReason(error, 'deadlineExceeded');
     throw isTimeout ? withHint(error, NO_RESPONSE_HINT) : error;
@@ -151,7 +151,8 @@ export async function acquireLock(
     try {
       await claim.release(limits);
     } catch (error) {
-      if (shared === undefined) session.leave();
+      if (shared === undefined && options.lease === undefined) Session.retire(session);
+      else if (shared === undefined) session.leave();
       throw error;
     }
     await endSession(remaining(caller, releaseLimits(caller, limits), releaseUs));

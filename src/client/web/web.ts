@@ -17,6 +17,7 @@ import { Caller, type RequestOptions } from '../calls/calls.js';
 import { CoreScope } from '../core-scope.js';
 import { type Account, type AccountProvider, asAccountOption } from '../transport/account.js';
 import { KeySpace } from '../calls/keys.js';
+import { Shutdown } from '../keyspace/shutdown.js';
 import { gatewayPort } from './gateway-port.js';
 import {
   asEtcdError,
@@ -150,8 +151,9 @@ export class Client extends CoreScope {
     this.close();
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.close();
+  /** Revokes the client's own sessions, for at most 5 s, and then closes it. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.caller.part(Shutdown).disposeClient(() => this.close());
   }
 
   private controller(options: RequestOptions, isQuick: boolean): AbortController {

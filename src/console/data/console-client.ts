@@ -21,6 +21,7 @@ export class ConsoleClient extends Client {
   declare readonly grantLease: never;
   declare readonly openSession: never;
   declare readonly keepAliveResponses: never;
+  declare readonly [Symbol.asyncDispose]: never;
   pacer: Pacer | undefined;
 
   async once<Q, A>(

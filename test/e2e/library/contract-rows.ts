@@ -439,7 +439,7 @@ export const SYNCHRONOUS = {
     'barrier close doubleBarrier election logout priorityQueue queue readWriteLock ref semaphore service setEndpoints toJSON topic unref within',
   Bytes: 'subarray',
   Cache: 'close get has list toJSON',
-  ParsedCache: 'close get has list toJSON',
+  ParsedCache: 'close get has list snapshot toJSON',
   DeletedKey: 'json toJSON toString',
   Discovery: 'close',
   KeySpace: 'key range within',

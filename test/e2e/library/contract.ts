@@ -267,6 +267,14 @@ const CASES = {
     await session.close();
     assert.deepEqual(await client.listLeases(), []);
   },
+  async 'a disposed client revokes its own session, and no other lease'({ client, etcd }) {
+    const lease = await client.grantLease(600);
+    await client.openSession({ lease });
+    const own = await client.openSession();
+    await client[Symbol.asyncDispose]();
+    using other = new grpc.Client({ endpoints: etcd.endpoints, timeoutMs: 60_000 });
+    assert.deepEqual([await other.listLeases(), own.signal.reason.reason], [[lease.id], 'closed']);
+  },
   async 'readers cannot change a cache'({ client }) {
     await client.kv.put('k', 'value');
     using cache = await client.cache('k');
