@@ -76,17 +76,9 @@ export class KeySort {
       this.insertionSort(start, end, depth);
       return;
     }
-    const cache = this.cache;
     const pivot = this.pivot(start, end);
-    let less = start;
-    let greater = end;
-    let i = start;
-    while (i < greater) {
-      const value = cache[i];
-      if (value < pivot) this.swap(i++, less++);
-      else if (value > pivot) this.swap(i, --greater);
-      else i++;
-    }
+    const less = this.gatherBelow(start, end, pivot);
+    const greater = this.gatherBelow(less, end, pivot + 1);
     if (less - start > 1) this.stack.push(start, less, depth);
     if (end - greater > 1) this.stack.push(greater, end, depth);
     // A cache value that is a multiple of 257 has an end in it: equal keys, and keys are unique.
@@ -94,6 +86,17 @@ export class KeySort {
       this.fill(less, greater, depth + BYTES_PER_CACHE);
       this.stack.push(less, greater, depth + BYTES_PER_CACHE);
     }
+  }
+
+  /**
+   * Moves the values below `bound` to the front, and returns where the others start. Nothing may follow the loop:
+   * V8 optimizes it during the first, long call, and would deoptimize at that unseen code in hundreds of calls.
+   */
+  private gatherBelow(start: number, end: number, bound: number): number {
+    const cache = this.cache;
+    let front = start;
+    for (let i = start; i < end; i++) if (cache[i] < bound) this.swap(i, front++);
+    return front;
   }
 
   /** The median of three, or of three such medians: keys often come nearly sorted. */
