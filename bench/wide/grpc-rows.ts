@@ -116,12 +116,13 @@ async function compactVersions(stage: Stage): Promise<Usage> {
   return round();
 }
 
+/** A raw stream, because the library asks for fragments, which Go etcd builds in quadratic time. */
 async function catchUp(stage: Stage): Promise<Usage> {
   const member = await stage.member({ dataDir: (await dataSet(stage)).dataDir });
   return usageOf(member, async () => {
     let count = 0;
-    const request = { key: PREFIX, rangeEnd: '\0', startRevision: 1 };
-    for await (const { events } of member.client.watchResponses(request)) {
+    const createRequest = { key: PREFIX, rangeEnd: '\0', startRevision: 1 };
+    for await (const { events } of member.client.rpc.watch.watch({ createRequest })) {
       count += events.length;
       if (count === stage.size) return;
     }
