@@ -54,16 +54,7 @@ export class Scope extends CoreScope {
     options?: LockOptions<LeaseLike>,
   ): Promise<Result> {
     asFunction(work, 'work');
-    const lock = await this.lock(name, options);
-    let result: Result;
-    try {
-      result = await work(lock);
-    } finally {
-      // The outcome of the work matters more: the deletion continues in the background.
-      await lock.unlock().catch(() => undefined);
-    }
-    Lock.throwIfLost(lock);
-    return result;
+    return Lock.runAndRelease(await this.lock(name, options), work);
   }
 
   /** A lock for many readers or one writer. */

@@ -142,6 +142,11 @@ export class Claim {
     if (status !== undefined && status.code !== Code.ok) throw caller.connection.errorOf(status);
   }
 
+  /** The client's disposal keeps the key until `work` has ended. */
+  protect<Result>(work: Promise<Result>): Promise<Result> {
+    return this.caller.part(Shutdown).protect(this.session, work);
+  }
+
   /** Waits for a release at the end of an `await using` block. */
   dispose(release: Promise<void>): Promise<void> {
     return this.caller.part(Shutdown).dispose('a lock or leadership', release);

@@ -75,9 +75,21 @@ export class Lock extends Printable {
     this.isHeld = isStanding(place);
   }
 
-  /** After `unlock`: throws if the lock had been lost by then. */
-  static throwIfLost({ claim }: Lock): void {
+  /** Rejects if the lock was lost before `work` finished. */
+  static async runAndRelease<Result>(
+    lock: Lock,
+    work: (lock: Lock) => Result | Promise<Result>,
+  ): Promise<Result> {
+    const { claim } = lock;
+    const run = async (): Promise<Result> => work(lock);
+    let result: Result;
+    try {
+      result = await claim.protect(run());
+    } finally {
+      await lock[Symbol.asyncDispose]();
+    }
     if (claim.loss !== undefined) throw claim.loss;
+    return result;
   }
 
   /** The key in a form that `kv` accepts, also if it is not ASCII. */

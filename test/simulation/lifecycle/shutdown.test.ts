@@ -97,6 +97,28 @@ for (const [workMs, keysLeft] of [
     assert.equal((await keysOf(other)).length, keysLeft);
   });
 
+scenario('withLock keeps its lock until its function has stopped', 1, async (cluster, other) => {
+  const client = cluster.newClient('leaving');
+  const work = ({ signal }) => aborted(signal).then(() => cluster.sleep(2000));
+  const locked = assert.rejects(client.withLock('lock', work), { reason: 'closed' });
+  await cluster.sleep(500);
+  const disposal = dispose(client);
+  await cluster.sleep(1900);
+  assert.equal((await keysOf(other)).length, 1);
+  await Promise.all([disposal, locked]);
+  assert.deepEqual(await keysOf(other), []);
+});
+
+scenario('withLock and the disposal share their wait in an outage', 3, async (cluster, client) => {
+  await client.openSession();
+  const startMs = cluster.nowMs;
+  await warningsOf(async () => {
+    await client.withLock('lock', () => OUTAGES['no quorum'](cluster));
+    await dispose(client);
+  });
+  assert.ok(cluster.nowMs - startMs < 7000, `${cluster.nowMs - startMs} ms`);
+});
+
 scenario('the release outlasts the loss of the Raft leader', 3, async (cluster, other) => {
   const client = await connected(cluster, cluster.newClient('leaving'));
   for (const name of 'abc') await client.lock(name);
