@@ -28,7 +28,7 @@ export class ServiceEntry extends Recipe {
   /** The leases that may hold the key. A session that was lost in an outage can outlive it. */
   private readonly leases = new Set<bigint>();
   private isWanted = false;
-  private mayBeStored = false;
+  private wasStored = false;
   private lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(caller: Caller, space: KeySpace, { key, value, ttlSeconds }: EntryFields) {
@@ -74,14 +74,14 @@ export class ServiceEntry extends Recipe {
     this.leaveSession();
   }
 
+  /** Revokes the leases, and deletes the key if a plain `put` has left it without one. */
   withdraw(limits: RequestOptions): Promise<void> {
     this.abandon();
     return this.write(limits, async () => {
       // An earlier write may have opened a session meanwhile.
       this.leaveSession();
       for (const lease of this.leases) await this.revoke(lease, limits);
-      if (this.mayBeStored) await this.writeIf(this.hasNoLease(), [del(this.name)], limits);
-      this.mayBeStored = false;
+      if (this.wasStored) await this.writeIf(this.hasNoLease(), [del(this.name)], limits);
     });
   }
 
@@ -105,7 +105,7 @@ export class ServiceEntry extends Recipe {
         await this.kv.put(this.name, value, { lease, ...limits });
         this.leases.clear();
         this.leases.add(lease);
-        this.mayBeStored = true;
+        this.wasStored = true;
         return;
       } catch (error) {
         if (!hasReason(error, 'leaseNotFound')) throw error;

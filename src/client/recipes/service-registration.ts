@@ -91,6 +91,7 @@ class Registrar {
   private readonly ended = newLifetime();
   private task = new AbortController();
   private isHealthy = true;
+  private isRemoved = false;
   readonly signal: AbortSignal = this.ended.signal;
 
   constructor(caller: Caller, entry: ServiceEntry, subject: string) {
@@ -125,12 +126,13 @@ class Registrar {
   async close(options: RequestOptions): Promise<void> {
     const { caller } = this;
     this.end(clientError(Code.canceled, 'closed', 'the registration was closed'));
-    if (caller.isClosed()) return;
+    if (this.isRemoved || caller.isClosed()) return;
     // The registration's own signal has just aborted, and must not cancel the removal.
     const signal = options.signal === this.signal ? undefined : options.signal;
     await withDeadline(caller, caller.withTimeout({ ...options, signal }), undefined, (limits) =>
       this.entry.withdraw(limits),
     );
+    this.isRemoved = true;
   }
 
   private async followHealth(healthCheck: HealthCheck, intervalMs: number): Promise<never> {

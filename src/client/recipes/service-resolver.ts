@@ -18,7 +18,7 @@ export interface GrpcModule {
 export interface GrpcResolver {
   /** The first argument of a client's constructor. */
   readonly target: string;
-  /** Its third argument. These options detect frozen and restarted instances. */
+  /** The third argument of a client's constructor. These options detect frozen and restarted instances. */
   readonly channelOptions: Readonly<Record<string, number>>;
   /** Aborts when the resolver is closed or fails permanently. */
   readonly signal: AbortSignal;
@@ -152,7 +152,7 @@ function resolverClassOf(addresses: AddressList): unknown {
       if (addresses.subscribers.has(this.report)) return;
       addresses.subscribers.add(this.report);
       // grpc-js forbids a synchronous call of the listener.
-      queueMicrotask(this.report);
+      void Promise.resolve().then(this.report);
     }
 
     /** Also called when a channel becomes idle, and then followed by `updateResolution`. */

@@ -115,6 +115,10 @@ scenario('a plain put outlives neither close() nor a crash', 1, async (cluster, 
   await client.kv.put(key, value);
   await registration.close();
   await assertNothingLeft(client);
+
+  await client.kv.put(key, value);
+  await registration.close();
+  assert.equal(await client.kv.count(key), 1, "a second close() has deleted another's entry");
 });
 
 scenario('close() spares the entry of a successor', 1, async (cluster, client) => {
