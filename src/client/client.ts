@@ -87,7 +87,11 @@ export type { MetadataProvider } from './transport/call-metadata.js';
 export type { CallMessage } from './transport/diagnostics.js';
 export type { PriorityQueue, Queue } from './recipes/queues.js';
 export type {
+  Balancer,
+  BalancerOptions,
   Discovery,
+  GrpcModule,
+  GrpcResolver,
   RegisterOptions,
   Registration,
   Service,

@@ -11,7 +11,7 @@ import type { KeySpace } from '../calls/keys.js';
 import { del, put } from '../calls/operations.js';
 import { whileLinked } from '../calls/signals.js';
 import { bounded, persistently, sleep } from '../calls/waits.js';
-import { openSession, revokeLease, type Session } from '../keyspace/session.js';
+import { openSession, Session } from '../keyspace/session.js';
 import { type Condition, compare, exists } from '../keyspace/txn.js';
 import { Recipe } from './recipe.js';
 
@@ -26,7 +26,7 @@ export class ServiceEntry extends Recipe {
   private value: string;
   private session: Session | undefined;
   /** The leases that may hold the key. A session that was lost in an outage can outlive it. */
-  private readonly leases = new Set<bigint>();
+  private readonly leases = new Set<Session>();
   private isWanted = false;
   private wasStored = false;
   private lastWrite: Promise<unknown> = Promise.resolve();
@@ -68,7 +68,7 @@ export class ServiceEntry extends Recipe {
     }
   }
 
-  /** Lets the key expire with its lease. */
+  /** Stops renewing. The key stays until `withdraw`, the client's disposal or the end of its lease. */
   abandon(): void {
     this.isWanted = false;
     this.leaveSession();
@@ -100,7 +100,7 @@ export class ServiceEntry extends Recipe {
 
   private async store(value: string, limits: RequestOptions): Promise<void> {
     for (;;) {
-      const { id: lease } = await this.liveSession(limits);
+      const lease = await this.liveSession(limits);
       try {
         await this.kv.put(this.name, value, { lease, ...limits });
         this.leases.clear();
@@ -117,14 +117,14 @@ export class ServiceEntry extends Recipe {
   private async liveSession(limits: RequestOptions): Promise<Session> {
     if (this.session?.signal.aborted === false) return this.session;
     this.session = await openSession(this.caller, { ttlSeconds: this.ttlSeconds, ...limits });
-    this.leases.add(this.session.id);
+    this.leases.add(this.session);
     return this.session;
   }
 
   private leaveSession(): void {
     const { session } = this;
     this.session = undefined;
-    session?.leave();
+    if (session) Session.retire(session);
   }
 
   /** Waits until the key is deleted or has no lease, and corrects that. */
@@ -151,12 +151,10 @@ export class ServiceEntry extends Recipe {
     return compare(this.name, 'lease', '=', 0n);
   }
 
-  private async revoke(lease: bigint, limits: RequestOptions): Promise<void> {
-    try {
-      await revokeLease(this.caller, lease, limits);
-    } catch (error) {
-      if (!hasReason(error, 'leaseNotFound')) throw error;
-    }
-    this.leases.delete(lease);
+  private async revoke(session: Session, limits: RequestOptions): Promise<void> {
+    // `close` alone would skip the lease of a session that was lost.
+    Session.retire(session);
+    await session.close(limits);
+    this.leases.delete(session);
   }
 }

@@ -18,6 +18,7 @@ import type { KeySpace } from '../calls/keys.js';
 import { newLifetime, whileLinked } from '../calls/signals.js';
 import { CLOSED } from '../calls/statuses.js';
 import { bounded, sleep, withDeadline } from '../calls/waits.js';
+import { Shutdown } from '../keyspace/shutdown.js';
 import { ServiceEntry } from './service-entry.js';
 import { dnsLabelOf, dnsRecordOf, entryValue, type UntypedMetadata } from './service-format.js';
 
@@ -80,7 +81,8 @@ export async function register<Metadata>(
     registrar.update(entryValue(instance, metadata, 'metadata'), checkOptions(limits));
   const close = async (limits?: RequestOptions): Promise<void> =>
     registrar.close(checkOptions(limits));
-  return { key, signal: registrar.signal, update, close, [Symbol.asyncDispose]: close };
+  const dispose = (): Promise<void> => caller.part(Shutdown).dispose('a registration', close());
+  return { key, signal: registrar.signal, update, close, [Symbol.asyncDispose]: dispose };
 }
 
 /** Runs one background task at a time, which either maintains the entry or withdraws it. */

@@ -8,6 +8,7 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import grpcJs from '@grpc/grpc-js';
 
 async function first(items) {
   for await (const item of items) return item;
@@ -259,6 +260,20 @@ export const GRPC_CALLS = {
   'Service.register': { call: ({ c, id, o }) => disposed(c.service('s').register(id, o)) },
   'Service.list': { call: ({ c, o }) => c.service('s').list(o) },
   'Service.discover': { call: ({ c, o }) => disposed(c.service('s').discover(o)) },
+  'Service.balancer': { call: ({ c, o }) => disposed(c.service('s').balancer(o)) },
+  'Service.grpcResolver': { call: ({ c, o }) => disposed(c.service('s').grpcResolver(grpcJs, o)) },
+  'Balancer.run': {
+    async prepare({ c, keep }) {
+      await c.kv.put('s/a', '{"Addr":"a"}');
+      return keep(await c.service('s').balancer({ hedgeAfterMs: Infinity }));
+    },
+    call: ({ c, o }, balancer) =>
+      balancer.run((_, signal) => c.kv.get('k', { signal, requireLeader: o.requireLeader }), o),
+  },
+  'Registration.update': {
+    prepare: async ({ c, id, keep }) => keep(await c.service('s').register(id)),
+    call: ({ o }, registration) => registration.update('new', o),
+  },
   'Discovery.sync': {
     prepare: async ({ c, keep }) => keep(await c.service('s').discover()),
     call: ({ o }, discovery) => discovery.sync(o),
@@ -437,11 +452,13 @@ export const GRPC_HANDLES = {
 export const SYNCHRONOUS = {
   Client:
     'barrier close doubleBarrier election logout priorityQueue queue readWriteLock ref semaphore service setEndpoints toJSON topic unref within',
+  Balancer: 'close',
   Bytes: 'subarray',
   Cache: 'close get has list toJSON',
   ParsedCache: 'close get has list snapshot toJSON',
   DeletedKey: 'json toJSON toString',
   Discovery: 'close',
+  GrpcResolver: 'close',
   KeySpace: 'key range within',
   KeyValue: 'json toJSON toString',
   Leadership: 'toJSON',

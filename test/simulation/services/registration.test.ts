@@ -151,3 +151,34 @@ scenario('coreDns adds a record, and needs a port', 1, async (_cluster, client) 
   for (const address of ['web', 'unix:/run/web'])
     await assert.rejects(service.register(address, { coreDns: true }), /must be HOST:PORT/);
 });
+
+scenario('disposing of a client ends its registrations', 1, async (cluster, client) => {
+  const own = cluster.newClient('own');
+  let isHealthy = false;
+  const options = { healthCheck: () => isHealthy, healthIntervalMs: 1 };
+  const listed = await own.service('api').register('a:1');
+  const unlisted = await own.service('api').register('b:1', options);
+  isHealthy = true;
+  await own[Symbol.asyncDispose]();
+  await cluster.sleep(1000);
+  assert.deepEqual(
+    [listed.signal.reason.reason, unlisted.signal.reason.reason],
+    ['closed', 'closed'],
+  );
+  await assertNothingLeft(client);
+});
+
+scenario(
+  "in an outage, disposal is quick and keeps the block's error",
+  1,
+  async (cluster, client) => {
+    const startMs = cluster.nowMs;
+    await assert.rejects(async () => {
+      await using own = client;
+      await using _registration = await own.service('api').register('a:1');
+      cluster.cutOff('client', 60_000);
+      throw new RangeError();
+    }, RangeError);
+    assert.ok(cluster.nowMs - startMs < 7000);
+  },
+);
