@@ -12,15 +12,16 @@ import { Rotation } from './service-rotation.js';
 /** The options of `service.balancer()`. */
 export interface BalancerOptions extends RequestOptions {
   /**
-   * How long an attempt runs before another instance is tried as well. By default 1000, or a quarter of
-   * the request's timeout if that is less. With Infinity, attempts never overlap.
+   * How long an attempt runs before another instance is tried as well. By default a quarter of the
+   * request's timeout. With Infinity, attempts never overlap.
    */
   readonly hedgeAfterMs?: number | undefined;
   /** How long an instance is skipped after three failures in a row; 10,000 by default. */
   readonly ejectMs?: number | undefined;
 }
 
-const HEDGE_AFTER_MS = 1000;
+/** By default. It bounds how much a slow service's load can multiply. */
+const OVERLAPPING_ATTEMPTS_MAX = 4;
 const EJECT_MS = 10_000;
 
 const asDuration = numberWhere('a number that is not negative', (ms) => ms >= 0);
@@ -62,7 +63,7 @@ export class Balancer<Metadata = UntypedMetadata> {
     asFunction(work, 'work');
     const limits = this.caller.withTimeout(checkOptions(options));
     const hedgeAfterMs =
-      this.hedgeAfterMs ?? Math.min(HEDGE_AFTER_MS, (limits.timeoutMs ?? Infinity) / 4);
+      this.hedgeAfterMs ?? (limits.timeoutMs ?? Infinity) / OVERLAPPING_ATTEMPTS_MAX;
     const request = new BalancedRequest(this.caller, this.rotation, work, hedgeAfterMs);
     try {
       const result = await withDeadline(this.caller, limits, this.signal, ({ signal }) =>

@@ -47,7 +47,7 @@ for (const [state, fault] of Object.entries({ dead: refuse, frozen: freeze })) {
     const startMs = cluster.nowMs;
     const first = await tried(30);
     assert.deepEqual([countOf('a', first), first.length], [3, 33]);
-    assert.equal(Math.floor((cluster.nowMs - startMs) / 1000), state === 'dead' ? 0 : 3);
+    assert.equal(Math.floor((cluster.nowMs - startMs) / 1000), state === 'dead' ? 0 : 7);
     await cluster.sleep(9000);
     assert.equal(countOf('a', await tried(30)), 0);
     await cluster.sleep(1000);
@@ -78,13 +78,19 @@ scenario('the last live instance serves, although it was ejected', 1, async (clu
 
 scenario('a slow request succeeds, and only its hedges are aborted', 1, async (cluster, client) => {
   const { faults, attempts, run } = await balanced(cluster, client, 'abcd');
-  for (const address of 'abcd') faults[address] = () => cluster.sleep(2500);
+  for (const address of 'abcd') faults[address] = () => cluster.sleep(6000);
   assert.equal(await run(), attempts[0].address);
   await cluster.sleep(20_000);
   assert.deepEqual(
     attempts.map(({ signal }) => signal.aborted),
     [false, true, true],
   );
+});
+
+scenario('a request within a quarter of its timeout runs once', 1, async (cluster, client) => {
+  const { faults, tried } = await balanced(cluster, client, 'ab');
+  for (const address of 'ab') faults[address] = () => cluster.sleep(14_000);
+  assert.equal((await tried(1, { timeoutMs: 60_000 })).length, 1);
 });
 
 scenario('without hedging, attempts never overlap', 1, async (cluster, client) => {

@@ -61,7 +61,7 @@ async function untilServedBy(names, callers) {
 async function checkFaults(t, binary) {
   const { member, scope, startBackend } = await startEtcd(t, binary);
   const [a, b, c] = await Promise.all([...'abc'].map((name) => startBackend(name)));
-  using balancer = await scope.service('http').balancer({ ejectMs: 500 });
+  using balancer = await scope.service('http').balancer({ hedgeAfterMs: 1000, ejectMs: 500 });
   const get = async ({ address }, signal) => (await fetch(`http://${address}`, { signal })).text();
   const callers = [() => balancer.run(get)];
   for (const name of MODULES) {
