@@ -16,6 +16,8 @@ import { asFunction, checkOptions } from './calls/arguments.js';
 import { CoreScope } from './core-scope.js';
 import { Barrier, DoubleBarrier } from './recipes/barriers.js';
 import { unlessIndex } from './calls/operations.js';
+import { JobQueue } from './recipes/jobs/job-queue.js';
+import { Schedule } from './recipes/jobs/schedule.js';
 import { PriorityQueue, Queue } from './recipes/queues.js';
 import { Service, type UntypedMetadata } from './recipes/services.js';
 import { Topic } from './recipes/topic.js';
@@ -94,6 +96,16 @@ export class Scope extends CoreScope {
   /** A queue that delivers the lowest priority number first. */
   priorityQueue(name: string): PriorityQueue {
     return new PriorityQueue(this.caller, this.space, name);
+  }
+
+  /** A work queue that keeps each job until a worker has finished it. */
+  jobQueue<Data = UntypedMetadata>(name: string): JobQueue<Data> {
+    return new JobQueue(this.caller, this.space, name);
+  }
+
+  /** Periodic work that runs on one instance at a time. */
+  schedule(name: string): Schedule {
+    return new Schedule(this.caller, this.space, name);
   }
 
   /** Ordered messages that every subscriber receives. */

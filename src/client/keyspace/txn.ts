@@ -103,7 +103,7 @@ export function missing(key: Key): Condition {
   return compare(key, 'createRevision', '=', 0);
 }
 
-function checkSteps<Steps>(steps: Steps): Steps {
+export function checkSteps<Steps>(steps: Steps): Steps {
   const accepted = 'an object with the arrays if, then and else';
   if (!isRecord(steps)) rejectArgument('steps', accepted, steps);
   // Ignoring a misnamed list of conditions would make the writes unconditional.

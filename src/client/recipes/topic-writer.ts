@@ -27,7 +27,7 @@ interface Write {
 const NESTED_PUTS_MAX = 64;
 const BATCH_MESSAGES_MAX = 1024;
 /** Below the 512 KiB that a server's gRPC layer accepts with any --max-request-bytes. */
-const BATCH_BYTES_MAX = 500_000;
+export const BATCH_BYTES_MAX = 500_000;
 const PUT_OVERHEAD_BYTES = 32;
 /** An idle writer remembers the head, which saves its next write a read. */
 const IDLE_WRITERS_MAX = 1000;
@@ -167,7 +167,7 @@ class TopicWriter {
   }
 }
 
-function nested(puts: Operation<unknown>[]): Operation<unknown>[] {
+export function nested(puts: Operation<unknown>[]): Operation<unknown>[] {
   if (puts.length <= NESTED_PUTS_MAX) return puts;
   return Array.from({ length: Math.ceil(puts.length / NESTED_PUTS_MAX) }, (_, part) =>
     txn({ then: puts.slice(part * NESTED_PUTS_MAX, (part + 1) * NESTED_PUTS_MAX) }),
@@ -175,7 +175,7 @@ function nested(puts: Operation<unknown>[]): Operation<unknown>[] {
 }
 
 /** Whether a size limit has rejected the transaction before it was applied. */
-function mayFitInParts(error: unknown): boolean {
+export function mayFitInParts(error: unknown): boolean {
   if (!(error instanceof EtcdError)) return false;
   if (error.code !== Code.resourceExhausted)
     return hasReason(error, 'tooManyOps', 'requestTooLarge');
@@ -185,6 +185,6 @@ function mayFitInParts(error: unknown): boolean {
 }
 
 /** Each caller gets its own stack trace. */
-function copyOf(error: unknown): unknown {
+export function copyOf(error: unknown): unknown {
   return error instanceof EtcdError ? new EtcdError(error, error.cause) : error;
 }

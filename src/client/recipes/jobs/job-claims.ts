@@ -1,0 +1,143 @@
+// What a worker does with the claims of one session: read their data, and finish or move their jobs.
+//
+// A claim is valid while both its entry and the worker's key exist. Every write compares both.
+// biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
+
+import { Code } from '../../../base/errors.js';
+import { clientError, hasReason } from '../../calls/etcd-error.js';
+import type { KeyValue } from '../../calls/key-value.js';
+import { del, get, type Operation, put } from '../../calls/operations.js';
+import { persistently } from '../../calls/waits.js';
+import { grantLease, type Lease } from '../../keyspace/session.js';
+import { type Condition, compare, type Operations, txn } from '../../keyspace/txn.js';
+import { JobBatches } from './job-batches.js';
+import type { JobHistory, JobKeys } from './job-keys.js';
+import { repeatTxn, type Store } from './repeatable-txn.js';
+
+/** The ID of a finished job is kept for between one and two times this. */
+const ID_RETENTION_SECONDS = 300;
+/** The expiry of a lease deletes all its keys in one revision. */
+const IDS_PER_LEASE_MAX = 10_000;
+
+export interface JobClaim {
+  readonly id: string;
+  readonly entry: KeyValue;
+}
+
+/** The job's own part of the transaction that finishes it. */
+export interface AckSteps {
+  readonly if?: readonly Condition[] | undefined;
+  readonly then?: Operations | undefined;
+}
+
+interface IdLease {
+  readonly granted: Promise<Lease>;
+  readonly untilUs: number;
+  uses: number;
+}
+
+export class JobClaims {
+  /** Aborts when the session may have ended, or the worker has given it up. */
+  readonly signal: AbortSignal;
+  private readonly store: Store;
+  private readonly keys: JobKeys;
+  private readonly isWorking: Condition;
+  private readonly reads: JobBatches;
+  private readonly writes: JobBatches;
+  private idLease: IdLease | undefined;
+
+  constructor(store: Store, keys: JobKeys, isWorking: Condition, signal: AbortSignal) {
+    this.store = store;
+    this.keys = keys;
+    this.isWorking = isWorking;
+    this.signal = signal;
+    this.reads = new JobBatches(store);
+    this.writes = new JobBatches(store, { fence: [isWorking] });
+  }
+
+  /** Undefined if the data was deleted, or another worker has finished the job. */
+  async read({ id }: JobClaim): Promise<KeyValue | undefined> {
+    const jobKey = this.keys.job(id);
+    const item = { jobKey, operation: get(jobKey), sizeBytes: jobKey.length };
+    const data = await this.reads.add(item, { signal: this.signal });
+    return data?.lease === 0n ? data : undefined;
+  }
+
+  finish(claim: JobClaim): Promise<unknown> {
+    return this.withIdLease((lease) => this.write(claim, [this.finished(claim, lease)]));
+  }
+
+  move(claim: JobClaim, key: string, history: JobHistory): Promise<unknown> {
+    return this.write(claim, [put(key, JSON.stringify(history))]);
+  }
+
+  drop(claim: JobClaim): Promise<unknown> {
+    return this.write(claim, []);
+  }
+
+  /** Not batched, because the steps of two jobs may conflict. */
+  async finishWith(claim: JobClaim, steps: AckSteps): Promise<void> {
+    const { entry, id } = claim;
+    const isClaimed = [this.isWorking, isUnchanged(entry)];
+    const result = await this.withIdLease((lease) => {
+      const all = {
+        if: [...isClaimed, ...(steps.if ?? [])],
+        then: [del(entry.key), this.finished(claim, lease), ...(steps.then ?? [])],
+        else: [get(this.keys.job(id)), txn({ if: isClaimed })] as const,
+      };
+      return repeatTxn(this.store, all, { signal: this.signal });
+    });
+    if (result.succeeded) return;
+    const [job, check] = result.results;
+    // An earlier copy of the transaction was applied.
+    if (job !== undefined && job.lease !== 0n && job.text === String(entry.modRevision)) return;
+    const subject = `the job ${JSON.stringify(id)} was not acknowledged`;
+    throw check.succeeded
+      ? clientError(Code.aborted, 'conflict', `${subject}, because a condition of ack() is false`)
+      : clientError(
+          Code.notFound,
+          'lockLost',
+          `${subject}, because this worker has lost its claim`,
+        );
+  }
+
+  private finished({ id, entry }: JobClaim, lease: Lease): Operation<unknown> {
+    return put(this.keys.job(id), String(entry.modRevision), { lease });
+  }
+
+  private write({ id, entry }: JobClaim, puts: Operations): Promise<unknown> {
+    const operation = txn({ if: [isUnchanged(entry)], then: [del(entry.key), ...puts] });
+    const item = { jobKey: id, operation, sizeBytes: 3 * entry.key.length };
+    return this.writes.add(item, { signal: this.signal });
+  }
+
+  /** Repeats `write` once with a new lease, if the shared one was revoked or expired in an outage. */
+  private async withIdLease<Result>(write: (lease: Lease) => Promise<Result>): Promise<Result> {
+    const shared = this.useIdLease();
+    try {
+      return await write(await shared.granted);
+    } catch (error) {
+      if (!hasReason(error, 'leaseNotFound')) throw error;
+      if (this.idLease === shared) this.idLease = undefined;
+      return write(await this.useIdLease().granted);
+    }
+  }
+
+  private useIdLease(): IdLease {
+    const { caller } = this.store;
+    const nowUs = caller.connection.host.clock.monotonicUs();
+    const { idLease, signal } = this;
+    if (idLease && nowUs < idLease.untilUs && idLease.uses++ < IDS_PER_LEASE_MAX) return idLease;
+    const grant = (): Promise<Lease> => grantLease(caller, 2 * ID_RETENTION_SECONDS, { signal });
+    const granted = persistently(caller, { signal }, grant);
+    granted.catch(() => {
+      this.idLease = undefined;
+    });
+    this.idLease = { granted, untilUs: nowUs + ID_RETENTION_SECONDS * 1e6, uses: 1 };
+    return this.idLease;
+  }
+}
+
+function isUnchanged(entry: KeyValue): Condition {
+  return compare(entry.key, 'modRevision', '=', entry.modRevision);
+}

@@ -1,0 +1,263 @@
+// The loop of `jobQueue.work()`: runs the jobs that the dispatcher claims for this worker.
+//
+// The worker is the only candidate of an election of its own. The leader loop thereby keeps its key
+// registered, with a new session after each loss. The value of that key is how many claims it accepts.
+
+import { Code } from '../../../base/errors.js';
+import { asCount, asFunction, numberWhere, REQUEST_CHECKS } from '../../calls/arguments.js';
+import { clientError } from '../../calls/etcd-error.js';
+import { type Lifetime, newLifetime, onAbort, whileLinked } from '../../calls/signals.js';
+import { bounded } from '../../calls/waits.js';
+import { Watch } from '../../keyspace/watch.js';
+import { Election, type Leadership } from '../election.js';
+import { dispatch } from './dispatcher.js';
+import { errorWarner, textOf } from './error-reports.js';
+import { type Job, JobRun } from './job.js';
+import { type JobClaim, JobClaims } from './job-claims.js';
+import { type JobHistory, type JobKeys, timedKey, workerOf } from './job-keys.js';
+import type { Store } from './repeatable-txn.js';
+
+/** The options of `jobQueue.work()`. */
+export interface WorkOptions<Data> {
+  /** How many jobs this worker runs at a time; 1 by default. */
+  readonly concurrency?: number | undefined;
+  /** How often the handler may throw before the job becomes a dead letter; 5 by default. */
+  readonly attempts?: number | undefined;
+  /** The pause after a failed attempt. By default it doubles from 1 s, up to an hour. */
+  readonly retryDelayMs?: number | ((attempt: number) => number) | undefined;
+  /** How long a worker that has crashed keeps its claims; 60 by default. */
+  readonly ttlSeconds?: number | undefined;
+  /** Stops the worker once its running jobs have ended. */
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the errors of the handler with their job, and those that the worker outlasts without one. */
+  readonly onError?: ((error: unknown, job?: Job<Data>) => void) | undefined;
+}
+
+const asDelay = numberWhere('a number of milliseconds', (ms) => ms >= 0 && Number.isFinite(ms));
+
+export const WORK_CHECKS = {
+  concurrency: asCount,
+  attempts: asCount,
+  retryDelayMs: (value: unknown, name: string) =>
+    typeof value === 'function' ? value : asDelay(value, name),
+  ttlSeconds: asCount,
+  signal: REQUEST_CHECKS.signal,
+  onError: asFunction,
+};
+
+const DEFAULT_ATTEMPTS = 5;
+const RETRY_DELAY_MS_MAX = 3_600_000;
+/** No job starts for this long after the dispatcher has crashed. */
+const DISPATCHER_TTL_SECONDS = 5;
+/** How long a stop waits for acknowledgements. With the revocation, a stop in an outage takes under 10 s. */
+export const LAST_WRITES_MS = 3000;
+
+export class Worker<Data> {
+  private readonly store: Store;
+  private readonly keys: JobKeys;
+  private readonly handler: (job: Job<Data>) => unknown;
+  private readonly options: WorkOptions<Data>;
+  private readonly concurrency: number;
+  private readonly onError: (error: unknown, job?: Job<Data>) => void;
+  private readonly stopping = new AbortController();
+  private readonly stopped = new AbortController();
+  /** The handlers that are running, each with the claims of its session. */
+  private readonly running = new Map<Promise<void>, JobClaims>();
+  /** Claims that wait for a handler that continues after its `ack()`. */
+  private readonly slotWaiters = new Set<() => void>();
+  private readonly tasks = new Set<Promise<unknown>>();
+  /** Updates the capacity of the current session. */
+  private advertise: (() => void) | undefined;
+  private failure: { readonly error: unknown } | undefined;
+
+  constructor(
+    store: Store,
+    keys: JobKeys,
+    handler: (job: Job<Data>) => unknown,
+    options: WorkOptions<Data>,
+  ) {
+    this.store = store;
+    this.keys = keys;
+    this.handler = handler;
+    this.options = options;
+    this.concurrency = options.concurrency ?? 1;
+    this.onError = options.onError ?? errorWarner(`the job queue ${JSON.stringify(keys.name)}`);
+  }
+
+  async run(): Promise<void> {
+    const { signal } = this.options;
+    if (signal?.aborted) return;
+    const unsubscribe = signal && onAbort(signal, () => this.stopping.abort());
+    const stop = new Promise<void>((resolve) => onAbort(this.stopping.signal, resolve));
+    const loops = this.startLoops().map((loop) =>
+      loop.catch((error: unknown) => this.fail(error)).finally(() => this.stopping.abort()),
+    );
+    await stop;
+    unsubscribe?.();
+    await this.drain();
+    this.stopped.abort(clientError(Code.canceled, 'closed', 'the worker has stopped'));
+    await Promise.all(loops);
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  private startLoops(): Promise<void>[] {
+    const { store, keys } = this;
+    const { caller, space } = store;
+    const { random } = caller.connection.host;
+    const onRetry = (error: unknown): void => this.report(error);
+    const own = new Election(caller, space, `${keys.workers}${random.u32()}-${random.u32()}`);
+    const shared = new Election(caller, space, keys.dispatcher);
+    return [
+      own.runWhileLeader('0', (registration) => this.serve(registration), {
+        ttlSeconds: this.options.ttlSeconds,
+        signal: this.stopped.signal,
+        onRetry,
+      }),
+      shared.runWhileLeader('', (leadership) => dispatch(store, keys, leadership), {
+        ttlSeconds: DISPATCHER_TTL_SECONDS,
+        signal: this.stopping.signal,
+        onRetry,
+      }),
+    ];
+  }
+
+  private async drain(): Promise<void> {
+    this.advertise?.();
+    this.wakeSlotWaiters();
+    await Promise.allSettled(this.running.keys());
+    const writes = Promise.all(this.tasks);
+    await bounded(this.store.caller, writes, { timeoutMs: LAST_WRITES_MS }).catch(() => undefined);
+  }
+
+  // ---- one session
+
+  private async serve(registration: Leadership): Promise<void> {
+    const { store, keys } = this;
+    const term = newLifetime(() => registration.signal.aborted);
+    const claims = new JobClaims(store, keys, registration.isHeld, term.signal);
+    const prefix = keys.claimsOf(workerOf(registration.key));
+    const options = { fromRevision: registration.revision, only: 'put' } as const;
+    try {
+      await whileLinked(term, [registration.signal], async (signal) => {
+        this.advertise = this.advertiser(registration, claims, term);
+        this.advertise();
+        const watch = new Watch(store.caller, store.space, { prefix }, { ...options, signal });
+        for await (const { events } of watch)
+          for (const { kv: entry } of events)
+            this.track(this.process(claims, { id: entry.key.slice(prefix.length), entry }), term);
+      });
+    } catch (error) {
+      term.abort(error);
+      throw error;
+    } finally {
+      this.advertise = undefined;
+    }
+  }
+
+  /** Handlers of earlier sessions that are still running reduce the capacity. */
+  private advertiser(registration: Leadership, claims: JobClaims, term: Lifetime): () => void {
+    let advertised = 0;
+    let last = Promise.resolve();
+    const update = async (): Promise<void> => {
+      const stale = [...this.running.values()].filter((owner) => owner !== claims);
+      const capacity = this.stopping.signal.aborted ? 0 : this.concurrency - stale.length;
+      if (capacity === advertised) return;
+      advertised = capacity;
+      await registration.proclaim(String(capacity), { signal: term.signal });
+    };
+    return () => {
+      last = last.then(update);
+      this.track(last, term);
+    };
+  }
+
+  /** A write that fails for good ends the session, which returns all its claims to the queue. */
+  private track(task: Promise<void>, term: Lifetime): void {
+    const tracked: Promise<unknown> = task.then(
+      () => this.tasks.delete(tracked),
+      (error: unknown) => {
+        this.tasks.delete(tracked);
+        term.abort(error);
+      },
+    );
+    this.tasks.add(tracked);
+  }
+
+  // ---- one job
+
+  private async process(claims: JobClaims, claim: JobClaim): Promise<void> {
+    const data = await claims.read(claim);
+    if (data === undefined) return void (await claims.drop(claim));
+    const history = claim.entry.json<JobHistory>();
+    const job = new JobRun(claims, claim, history.failures + 1, data.json<Data>());
+    while (this.running.size >= this.concurrency && !this.stopping.signal.aborted)
+      await new Promise<void>((resolve) => this.slotWaiters.add(resolve));
+    claims.signal.throwIfAborted();
+    if (this.stopping.signal.aborted)
+      return void (await claims.move(claim, timedKey(this.keys.delayed, 0, claim.id), history));
+    try {
+      await this.runHandler(claims, job);
+    } catch (error) {
+      claims.signal.throwIfAborted();
+      this.report(error, job);
+      if (!job.isAcknowledged) await this.retryLater(claims, claim, error);
+      return;
+    }
+    if (!job.isAcknowledged) await claims.finish(claim);
+  }
+
+  private async runHandler(claims: JobClaims, job: JobRun<Data>): Promise<void> {
+    // The handler starts after it is registered, because it may stop the worker.
+    const run = Promise.resolve().then(() => job.run(this.handler));
+    this.running.set(run, claims);
+    try {
+      await run;
+    } finally {
+      this.running.delete(run);
+      this.wakeSlotWaiters();
+      if (claims.signal.aborted) this.advertise?.();
+    }
+  }
+
+  private wakeSlotWaiters(): void {
+    for (const wake of this.slotWaiters) wake();
+    this.slotWaiters.clear();
+  }
+
+  private retryLater(claims: JobClaims, claim: JobClaim, error: unknown): Promise<unknown> {
+    const { keys } = this;
+    const before = claim.entry.json<JobHistory>();
+    const history = { ...before, failures: before.failures + 1 };
+    if (history.failures >= (this.options.attempts ?? DEFAULT_ATTEMPTS))
+      return claims.move(claim, keys.dead + claim.id, { ...history, error: textOf(error) });
+    const nowUs = this.store.caller.connection.host.clock.wallUs();
+    const dueUs = nowUs + 1000 * this.delayMs(history.failures);
+    return claims.move(claim, timedKey(keys.delayed, dueUs, claim.id), history);
+  }
+
+  private delayMs(attempt: number): number {
+    const { retryDelayMs = Math.min(1000 * 2 ** (attempt - 1), RETRY_DELAY_MS_MAX) } = this.options;
+    if (typeof retryDelayMs === 'number') return retryDelayMs;
+    try {
+      return asDelay(retryDelayMs(attempt), 'the result of options.retryDelayMs');
+    } catch (error) {
+      this.fail(error);
+      return 0;
+    }
+  }
+
+  // ---- errors
+
+  private report(error: unknown, job?: Job<Data>): void {
+    try {
+      this.onError(error, job);
+    } catch (thrown) {
+      this.fail(thrown);
+    }
+  }
+
+  private fail(error: unknown): void {
+    this.failure ??= { error };
+    this.stopping.abort();
+  }
+}
