@@ -19,6 +19,7 @@ import { mayFitInParts, nested } from '../topic-writer.js';
 import { EntryWindow } from './entry-window.js';
 import { BATCH_JOBS_MAX } from './job-batches.js';
 import {
+  type Capacity,
   idOfTimed,
   type JobHistory,
   type JobKeys,
@@ -55,7 +56,7 @@ class Dispatcher {
   private readonly waiting: EntryWindow;
   private readonly delayed: EntryWindow;
   /** By worker. The one that has waited longest for a job comes first. */
-  private readonly capacities = new Map<string, number>();
+  private readonly capacities = new Map<string, Capacity>();
   /** By worker, and then by key. */
   private readonly claims = new Map<string, Map<string, KeyValue>>();
   private readonly wakers = new Set<() => void>();
@@ -140,7 +141,7 @@ class Dispatcher {
   }
 
   private applyWorker({ type, kv }: WatchEvent): void {
-    if (type === 'put') this.capacities.set(workerOf(kv.key), Number(kv.text));
+    if (type === 'put') this.capacities.set(workerOf(kv.key), kv.json<Capacity>());
     else this.capacities.delete(workerOf(kv.key));
   }
 
@@ -164,8 +165,8 @@ class Dispatcher {
       const { id } = splitEntry(keys.active, entry.key);
       const before = entry.json<JobHistory>();
       const history = { ...before, losses: before.losses + 1 };
-      if (history.losses < LOSSES_MAX)
-        return [del(entry.key), put(timedKey(keys.delayed, 0, id), JSON.stringify(history))];
+      const key = timedKey(keys.waiting, history.timeUs, id);
+      if (history.losses < LOSSES_MAX) return [del(entry.key), put(key, JSON.stringify(history))];
       const error = `the sessions of ${LOSSES_MAX} workers ended while they had claimed the job`;
       return [del(entry.key), put(keys.dead + id, JSON.stringify({ ...history, error }))];
     });
@@ -174,31 +175,38 @@ class Dispatcher {
   /** Retries that are due go first. */
   private assignments(movesMax: number): Operation<unknown>[] {
     const { capacities, delayed, waiting } = this;
-    if (delayed.first === undefined && waiting.first === undefined) return [];
-    const slots = this.freeSlots(movesMax);
+    const slots = this.freeSlots(Math.min(movesMax, delayed.size + waiting.size));
     const retries = delayed.take(slots.length, this.nowUs());
     const entries = [...retries, ...waiting.take(slots.length - retries.length)];
+    for (const worker of new Set(slots.slice(0, entries.length))) {
+      const capacity = capacities.get(worker);
+      if (capacity && capacities.delete(worker)) capacities.set(worker, capacity);
+    }
     return entries.flatMap((entry, at) => {
-      const worker = slots[at];
-      const capacity = capacities.get(worker) ?? 0;
-      capacities.delete(worker);
-      capacities.set(worker, capacity);
       const id = idOfTimed((at < retries.length ? delayed : waiting).prefix, entry.key);
-      return [del(entry.key), put(this.keys.claimsOf(worker) + id, entry.value)];
+      return [del(entry.key), put(this.keys.claimsOf(slots[at]) + id, entry.value)];
     });
   }
 
-  /** The worker of each free slot, round-robin. */
+  /** A worker for each claim that can be made, round-robin. No worker prefetches while another is idle. */
   private freeSlots(slotsMax: number): string[] {
-    const slots: string[] = [];
-    let workers = [...this.capacities];
-    for (let round = 0; workers.length > 0 && slots.length < slotsMax; round++) {
-      workers = workers.filter(
-        ([worker, capacity]) => (this.claims.get(worker)?.size ?? 0) + round < capacity,
-      );
-      for (const [worker] of workers) slots.push(worker);
+    const found: string[] = [];
+    if (slotsMax === 0) return found;
+    const loads = [...this.capacities].map(([worker, capacity]) => ({
+      worker,
+      capacity,
+      count: this.claims.get(worker)?.size ?? 0,
+    }));
+    for (const mayPrefetch of [false, true]) {
+      for (let free = loads; free.length > 0 && found.length < slotsMax; ) {
+        free = free.filter(
+          ({ capacity, count }) => count < capacity.slots + (mayPrefetch ? capacity.prefetch : 0),
+        );
+        for (const load of free) load.count++;
+        for (const { worker } of free) found.push(worker);
+      }
     }
-    return slots.slice(0, slotsMax);
+    return found.slice(0, slotsMax);
   }
 
   private async write(moves: Operation<unknown>[]): Promise<boolean> {

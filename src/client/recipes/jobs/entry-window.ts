@@ -29,6 +29,10 @@ export class EntryWindow {
     this.horizon = prefix;
   }
 
+  get size(): number {
+    return this.entries.length;
+  }
+
   get first(): KeyValue | undefined {
     return this.entries[0];
   }

@@ -2,73 +2,112 @@
 // Each operation must be harmless when it is applied twice.
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
-import type { RequestOptions } from '../../calls/calls.js';
+import type { Caller, RequestOptions } from '../../calls/calls.js';
 import { rejection } from '../../calls/etcd-error.js';
-import type { Operation } from '../../calls/operations.js';
+import type { KeyValue } from '../../calls/key-value.js';
+import { get } from '../../calls/operations.js';
 import { bounded } from '../../calls/waits.js';
-import type { Condition, Operations, TxnResult } from '../../keyspace/txn.js';
+import { type Condition, type Operations, type TxnResult, txn } from '../../keyspace/txn.js';
 import { BATCH_BYTES_MAX, copyOf, mayFitInParts, nested } from '../topic-writer.js';
 import { repeatTxn, type Store } from './repeatable-txn.js';
 
 export const BATCH_JOBS_MAX = 500;
 
-export interface BatchItem<Result> {
+export interface BatchWrite {
+  readonly condition: Condition;
+  readonly operations: Operations;
+  /**
+   * The condition is there only against a second copy of the transaction. A batch of such writes needs
+   * just one condition, which spares the server a nested transaction for each job.
+   */
+  readonly isCertain: boolean;
+}
+
+export interface BatchItem<Step> {
   /** One transaction cannot write a key twice, so it has only one item of each job. */
   readonly jobKey: string;
-  readonly operation: Operation<Result>;
+  readonly step: Step;
   /** An estimate. A transaction that turns out too large is sent again in parts. */
   readonly sizeBytes: number;
 }
 
-interface BatchOptions {
-  /** The conditions of every transaction. */
-  readonly fence?: readonly Condition[];
-  readonly onIdle?: () => void;
-}
+/** Sends a batch, and resolves with the results of its steps, if they have any. */
+type Sender<Step, Result> = (steps: Step[], limits: RequestOptions) => Promise<readonly Result[]>;
 
-interface Pending extends BatchItem<unknown> {
+interface Pending<Step, Result> extends BatchItem<Step> {
   readonly requireLeader: boolean | undefined;
-  resolve(result: unknown): void;
+  resolve(result: Result | Promise<never>): void;
 }
 
-export class JobBatches {
-  private readonly store: Store;
-  private readonly options: BatchOptions;
-  private readonly queue = new Set<Pending>();
-  private inFlight: { readonly batch: Set<Pending>; readonly stop: AbortController } | undefined;
+/** Reads keys. */
+export function readBatches(store: Store): JobBatches<string, KeyValue | undefined> {
+  return new JobBatches(store.caller, async (keys, limits) => {
+    const then = nested(keys.map((key) => get(key)));
+    const { results } = await repeatTxn(store, { then }, limits);
+    // `nested` either keeps the reads, or groups them into transactions.
+    const groups = results as TxnResult<Operations, []>[];
+    const found = then.length === keys.length ? results : groups.flatMap((group) => group.results);
+    return found as (KeyValue | undefined)[];
+  });
+}
+
+/** A write has no effect if its own condition or one of `fence` is false. */
+export function writeBatches(
+  store: Store,
+  fence: readonly Condition[],
+): JobBatches<BatchWrite, void> {
+  return new JobBatches(store.caller, async (writes, limits) => {
+    if (writes.every(({ isCertain }) => isCertain)) {
+      const then = nested(writes.flatMap(({ operations }) => operations));
+      const steps = { if: [...fence, writes[0].condition], then };
+      if ((await repeatTxn(store, steps, limits)).succeeded) return [];
+    }
+    const each = writes.map(({ condition, operations }) =>
+      txn({ if: [condition], then: operations }),
+    );
+    await repeatTxn(store, { if: fence, then: nested(each) }, limits);
+    return [];
+  });
+}
+
+export class JobBatches<Step, Result> {
+  onIdle: (() => void) | undefined;
+  private readonly caller: Caller;
+  private readonly sender: Sender<Step, Result>;
+  private readonly queue = new Set<Pending<Step, Result>>();
+  private inFlight: { readonly batch: Set<object>; readonly stop: AbortController } | undefined;
   private isRunning = false;
   private itemsMax = BATCH_JOBS_MAX;
 
-  constructor(store: Store, options: BatchOptions = {}) {
-    this.store = store;
-    this.options = options;
+  constructor(caller: Caller, sender: Sender<Step, Result>) {
+    this.caller = caller;
+    this.sender = sender;
   }
 
-  /** Resolves with undefined if the fence was false. */
-  add<Result>(item: BatchItem<Result>, limits: RequestOptions): Promise<Result | undefined> {
-    let pending: Pending;
-    const result = new Promise<Result | undefined>((resolve) => {
+  add(item: BatchItem<Step>, limits: RequestOptions): Promise<Result> {
+    let pending: Pending<Step, Result>;
+    const result = new Promise<Result>((resolve) => {
       limits.signal?.throwIfAborted();
-      const { jobKey, operation, sizeBytes } = item;
-      pending = { jobKey, operation, sizeBytes, requireLeader: limits.requireLeader, resolve };
+      const { jobKey, step, sizeBytes } = item;
+      pending = { jobKey, step, sizeBytes, requireLeader: limits.requireLeader, resolve };
       this.queue.add(pending);
     });
     if (!this.isRunning) void this.run();
-    return bounded(this.store.caller, result, limits).catch((error: unknown) => {
+    return bounded(this.caller, result, limits).catch((error: unknown) => {
       this.abandon(pending);
       throw error;
     });
   }
 
   /** Stops repeating a transaction that no caller waits for. */
-  private abandon(pending: Pending): void {
+  private abandon(pending: Pending<Step, Result>): void {
     const inFlight = this.inFlight;
     this.queue.delete(pending);
     if (inFlight?.batch.delete(pending) && inFlight.batch.size === 0) inFlight.stop.abort();
   }
 
   private async run(): Promise<void> {
-    const { timers } = this.store.caller.connection.host;
+    const { timers } = this.caller.connection.host;
     this.isRunning = true;
     do {
       // The other calls of this event-loop iteration join the batch.
@@ -78,11 +117,11 @@ export class JobBatches {
     this.isRunning = false;
     this.inFlight = undefined;
     this.itemsMax = BATCH_JOBS_MAX;
-    this.options.onIdle?.();
+    this.onIdle?.();
   }
 
-  private nextBatch(): Pending[] {
-    const batch: Pending[] = [];
+  private nextBatch(): Pending<Step, Result>[] {
+    const batch: Pending<Step, Result>[] = [];
     const jobKeys = new Set<string>();
     let sizeBytes = 0;
     for (const pending of this.queue) {
@@ -96,12 +135,15 @@ export class JobBatches {
     return batch;
   }
 
-  private async send(batch: readonly Pending[]): Promise<void> {
+  private async send(batch: readonly Pending<Step, Result>[]): Promise<void> {
     const stop = new AbortController();
     this.inFlight = { batch: new Set(batch), stop };
     try {
       const limits = { signal: stop.signal, requireLeader: batch[0].requireLeader };
-      const results = await this.resultsOf(batch, limits);
+      const results = await this.sender(
+        batch.map(({ step }) => step),
+        limits,
+      );
       this.settle(batch, (at) => results[at]);
     } catch (error) {
       if (batch.length > 1 && mayFitInParts(error)) this.itemsMax = batch.length >> 1;
@@ -109,18 +151,10 @@ export class JobBatches {
     }
   }
 
-  private async resultsOf(
-    batch: readonly Pending[],
-    limits: RequestOptions,
-  ): Promise<readonly unknown[]> {
-    const then = nested(batch.map(({ operation }) => operation));
-    const { results } = await repeatTxn(this.store, { if: this.options.fence, then }, limits);
-    if (then.length === batch.length) return results;
-    // `nested` has grouped the operations into transactions.
-    return (results as TxnResult<Operations, []>[]).flatMap((group) => group.results);
-  }
-
-  private settle(batch: readonly Pending[], outcome: (at: number) => unknown): void {
+  private settle(
+    batch: readonly Pending<Step, Result>[],
+    outcome: (at: number) => Result | Promise<never>,
+  ): void {
     for (const [at, pending] of batch.entries())
       if (this.queue.delete(pending)) pending.resolve(outcome(at));
   }

@@ -1,6 +1,7 @@
 // What a worker does with the claims of one session: read their data, and finish or move their jobs.
 //
-// A claim is valid while both its entry and the worker's key exist. Every write compares both.
+// A claim is valid while both its entry and the worker's key exist. Every write compares the worker's
+// key. While that exists, only the worker itself removes the entry.
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
 import { Code } from '../../../base/errors.js';
@@ -10,8 +11,8 @@ import { del, get, type Operation, put } from '../../calls/operations.js';
 import { persistently } from '../../calls/waits.js';
 import { grantLease, type Lease } from '../../keyspace/session.js';
 import { type Condition, compare, type Operations, txn } from '../../keyspace/txn.js';
-import { JobBatches } from './job-batches.js';
-import type { JobHistory, JobKeys } from './job-keys.js';
+import { type BatchWrite, type JobBatches, readBatches, writeBatches } from './job-batches.js';
+import { type JobHistory, type JobKeys, timedKey } from './job-keys.js';
 import { repeatTxn, type Store } from './repeatable-txn.js';
 
 /** The ID of a finished job is kept for between one and two times this. */
@@ -42,8 +43,8 @@ export class JobClaims {
   private readonly store: Store;
   private readonly keys: JobKeys;
   private readonly isWorking: Condition;
-  private readonly reads: JobBatches;
-  private readonly writes: JobBatches;
+  private readonly reads: JobBatches<string, KeyValue | undefined>;
+  private readonly writes: JobBatches<BatchWrite, void>;
   private idLease: IdLease | undefined;
 
   constructor(store: Store, keys: JobKeys, isWorking: Condition, signal: AbortSignal) {
@@ -51,24 +52,30 @@ export class JobClaims {
     this.keys = keys;
     this.isWorking = isWorking;
     this.signal = signal;
-    this.reads = new JobBatches(store);
-    this.writes = new JobBatches(store, { fence: [isWorking] });
+    this.reads = readBatches(store);
+    this.writes = writeBatches(store, [isWorking]);
   }
 
   /** Undefined if the data was deleted, or another worker has finished the job. */
   async read({ id }: JobClaim): Promise<KeyValue | undefined> {
     const jobKey = this.keys.job(id);
-    const item = { jobKey, operation: get(jobKey), sizeBytes: jobKey.length };
+    const item = { jobKey, step: jobKey, sizeBytes: jobKey.length };
     const data = await this.reads.add(item, { signal: this.signal });
     return data?.lease === 0n ? data : undefined;
   }
 
   finish(claim: JobClaim): Promise<unknown> {
-    return this.withIdLease((lease) => this.write(claim, [this.finished(claim, lease)]));
+    return this.withIdLease((lease) => this.write(claim, [this.finished(claim, lease)], true));
   }
 
   move(claim: JobClaim, key: string, history: JobHistory): Promise<unknown> {
     return this.write(claim, [put(key, JSON.stringify(history))]);
+  }
+
+  /** Returns a job that has not started to its place in the queue. */
+  release(claim: JobClaim): Promise<unknown> {
+    const history = claim.entry.json<JobHistory>();
+    return this.move(claim, timedKey(this.keys.waiting, history.timeUs, claim.id), history);
   }
 
   drop(claim: JobClaim): Promise<unknown> {
@@ -105,9 +112,13 @@ export class JobClaims {
     return put(this.keys.job(id), String(entry.modRevision), { lease });
   }
 
-  private write({ id, entry }: JobClaim, puts: Operations): Promise<unknown> {
-    const operation = txn({ if: [isUnchanged(entry)], then: [del(entry.key), ...puts] });
-    const item = { jobKey: id, operation, sizeBytes: 3 * entry.key.length };
+  private write({ id, entry }: JobClaim, puts: Operations, isCertain = false): Promise<unknown> {
+    const step = {
+      condition: isUnchanged(entry),
+      operations: [del(entry.key), ...puts],
+      isCertain,
+    };
+    const item = { jobKey: id, step, sizeBytes: 3 * entry.key.length };
     return this.writes.add(item, { signal: this.signal });
   }
 

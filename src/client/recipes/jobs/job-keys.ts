@@ -5,7 +5,7 @@
 //   NAME/_state/delayed/TIME/ID       the entry of a job that runs again at TIME
 //   NAME/_state/active/WORKER/ID      the entry of a claimed job
 //   NAME/_dead/ID                     the entry of a dead letter
-//   NAME/_state/workers/RANDOM/WORKER how many claims a worker accepts, under its session
+//   NAME/_state/workers/RANDOM/WORKER the capacity of a worker, under its session
 //   NAME/_state/epoch                 written by each transaction of the dispatcher
 //   NAME/_dispatcher/                 the election of the dispatcher
 //
@@ -15,6 +15,8 @@ import { digits } from '../topic-keys.js';
 
 /** The value of an entry, as JSON. */
 export interface JobHistory {
+  /** The time of its waiting entry, where a claim that is given up returns. */
+  readonly timeUs: number;
   /** The runs in which the handler threw. */
   readonly failures: number;
   /** The claims that ended with their worker's session. */
@@ -23,7 +25,15 @@ export interface JobHistory {
   readonly error?: string;
 }
 
-export const NEW_HISTORY = JSON.stringify({ failures: 0, losses: 0 });
+/** The value of a worker's key, as JSON. */
+export interface Capacity {
+  /** The jobs that it can run at a time. */
+  readonly slots: number;
+  /** The claims that it accepts beyond those. */
+  readonly prefetch: number;
+}
+
+export const NO_CAPACITY = JSON.stringify({ slots: 0, prefetch: 0 });
 
 export class JobKeys {
   readonly name: string;

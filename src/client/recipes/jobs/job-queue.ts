@@ -13,12 +13,12 @@ import {
 import type { Caller, RequestOptions } from '../../calls/calls.js';
 import type { KeySpace } from '../../calls/keys.js';
 import { del, get, list, type Operation, put } from '../../calls/operations.js';
-import { exists, missing, txn } from '../../keyspace/txn.js';
+import { exists, missing } from '../../keyspace/txn.js';
 import { Recipe } from '../recipe.js';
 import type { UntypedMetadata } from '../services.js';
 import type { Job } from './job.js';
-import { JobBatches } from './job-batches.js';
-import { type JobHistory, JobKeys, NEW_HISTORY, timedKey } from './job-keys.js';
+import { type BatchWrite, type JobBatches, writeBatches } from './job-batches.js';
+import { type JobHistory, JobKeys, timedKey } from './job-keys.js';
 import { WORK_CHECKS, Worker, type WorkOptions } from './worker.js';
 
 /** The options of `jobQueue.enqueue()`. */
@@ -60,12 +60,14 @@ export class JobQueue<Data = UntypedMetadata> extends Recipe {
   /** Adds a job, and resolves with its ID. `data` is stored as JSON. Retries while members fail. */
   async enqueue(data: Data, options?: EnqueueOptions): Promise<string> {
     const { caller, keys, space } = this;
-    const { id = this.newId(), ...limits } = checkOptions(options, ENQUEUE_CHECKS);
+    const limits = checkOptions(options, ENQUEUE_CHECKS);
+    const id = limits.id ?? this.newId();
     const value = encodeData(data);
     const jobKey = keys.job(id);
     const sizeBytes = value.length + 4 * space.key(jobKey, 'options.id').length;
-    const then = [put(jobKey, value), this.putWaiting(id)];
-    const item = { jobKey, operation: txn({ if: [missing(jobKey)], then }), sizeBytes };
+    const operations = [put(jobKey, value), this.putWaiting(id)];
+    const step = { condition: missing(jobKey), operations, isCertain: limits.id === undefined };
+    const item = { jobKey, step, sizeBytes };
     await caller.part(Producer).batchesOf(space, keys).add(item, caller.withTimeout(limits));
     return id;
   }
@@ -121,7 +123,8 @@ export class JobQueue<Data = UntypedMetadata> extends Recipe {
 
   private putWaiting(id: string): Operation<unknown> {
     const timeUs = this.caller.part(Producer).nextTimeUs();
-    return put(timedKey(this.keys.waiting, timeUs, id), NEW_HISTORY);
+    const history: JobHistory = { timeUs, failures: 0, losses: 0 };
+    return put(timedKey(this.keys.waiting, timeUs, id), JSON.stringify(history));
   }
 
   /** Begins with the time, so that the keys of new jobs are adjacent in the server's index. */
@@ -136,25 +139,28 @@ export class JobQueue<Data = UntypedMetadata> extends Recipe {
 class Producer {
   private readonly caller: Caller;
   /** Of the queues with an enqueue in flight. */
-  private readonly batches = new Map<string, JobBatches>();
+  private readonly batches = new Map<string, JobBatches<BatchWrite, void>>();
   private lastTimeUs = 0;
 
   constructor(caller: Caller) {
     this.caller = caller;
   }
 
-  batchesOf(space: KeySpace, keys: JobKeys): JobBatches {
+  batchesOf(space: KeySpace, keys: JobKeys): JobBatches<BatchWrite, void> {
     const { caller } = this;
     const prefix = space.key(keys.state);
-    const onIdle = (): void => void this.batches.delete(prefix);
-    const found = this.batches.get(prefix) ?? new JobBatches({ caller, space }, { onIdle });
+    const known = this.batches.get(prefix);
+    if (known !== undefined) return known;
+    const found = writeBatches({ caller, space }, []);
+    found.onIdle = () => this.batches.delete(prefix);
     this.batches.set(prefix, found);
     return found;
   }
 
   /** Strictly increasing, which keeps the jobs of one client in order. */
   nextTimeUs(): number {
-    this.lastTimeUs = Math.max(this.lastTimeUs + 1, this.caller.connection.host.clock.wallUs());
+    const nowUs = Math.floor(this.caller.connection.host.clock.wallUs());
+    this.lastTimeUs = Math.max(this.lastTimeUs + 1, nowUs);
     return this.lastTimeUs;
   }
 }

@@ -80,6 +80,7 @@ export class JobRun<Data> extends Printable implements Job<Data> {
   /** Rejects if the handler throws, or if an `ack()` fails that the handler did not wait for. */
   async run(handler: (job: Job<Data>) => unknown): Promise<void> {
     try {
+      this.claims.signal.throwIfAborted();
       await handler(this);
     } finally {
       this.hasEnded = true;

@@ -7,6 +7,7 @@
 // therefore repeats an unfinished tick with the same ID, and no clock can repeat a finished one.
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
+import { dateOf } from '../../../host/dates.js';
 import {
   asCount,
   asFunction,
@@ -106,7 +107,7 @@ export class Schedule extends Recipe {
         await sleep(this.caller, Math.min(dueMs - this.nowMs(), CLOCK_CHECK_MS), signal);
       const startMs = this.nowMs();
       const hasMissed = (plan.nextMs(dueMs) ?? Number.POSITIVE_INFINITY) <= startMs;
-      const time = new Date(dueMs);
+      const time = dateOf(dueMs);
       const id = `${this.name}@${time.toISOString()}`;
       await runTick(plan, { id, time, token, signal, isHeld });
       await this.advance(leadership, hasMissed ? startMs : dueMs);
@@ -160,9 +161,9 @@ function timingOf(options: ScheduleOptions): Plan['nextMs'] {
   if (everyMs !== undefined || next === undefined)
     rejectArgument('options', 'an object with either everyMs or next', options);
   return (afterMs) => {
-    const time = next(new Date(afterMs));
+    const time = next(dateOf(afterMs));
     if (time === undefined || time === null) return undefined;
-    const timeMs = new Date(Number(time)).getTime();
+    const timeMs = dateOf(Number(time)).getTime();
     if (timeMs > afterMs) return timeMs;
     return rejectArgument('the result of options.next', 'a Date later than its argument', time);
   };

@@ -1,21 +1,30 @@
 // The loop of `jobQueue.work()`: runs the jobs that the dispatcher claims for this worker.
 //
 // The worker is the only candidate of an election of its own. The leader loop thereby keeps its key
-// registered, with a new session after each loss. The value of that key is how many claims it accepts.
+// registered, with a new session after each loss. The value of that key is its capacity.
 
 import { Code } from '../../../base/errors.js';
 import { asCount, asFunction, numberWhere, REQUEST_CHECKS } from '../../calls/arguments.js';
 import { clientError } from '../../calls/etcd-error.js';
+import { list } from '../../calls/operations.js';
 import { type Lifetime, newLifetime, onAbort, whileLinked } from '../../calls/signals.js';
-import { bounded } from '../../calls/waits.js';
+import { bounded, persistently } from '../../calls/waits.js';
 import { Watch } from '../../keyspace/watch.js';
 import { Election, type Leadership } from '../election.js';
 import { dispatch } from './dispatcher.js';
 import { errorWarner, textOf } from './error-reports.js';
 import { type Job, JobRun } from './job.js';
 import { type JobClaim, JobClaims } from './job-claims.js';
-import { type JobHistory, type JobKeys, timedKey, workerOf } from './job-keys.js';
-import type { Store } from './repeatable-txn.js';
+import {
+  type Capacity,
+  type JobHistory,
+  type JobKeys,
+  NO_CAPACITY,
+  timedKey,
+  workerOf,
+} from './job-keys.js';
+import { JobSlots } from './job-slots.js';
+import { repeatTxn, type Store } from './repeatable-txn.js';
 
 /** The options of `jobQueue.work()`. */
 export interface WorkOptions<Data> {
@@ -52,6 +61,16 @@ const DISPATCHER_TTL_SECONDS = 5;
 /** How long a stop waits for acknowledgements. With the revocation, a stop in an outage takes under 10 s. */
 export const LAST_WRITES_MS = 3000;
 
+/** One session of a worker. */
+interface Term {
+  readonly registration: Leadership;
+  readonly lifetime: Lifetime;
+  readonly claims: JobClaims;
+  /** The capacity that was sent last, and the end of that write. */
+  capacity: string;
+  advertised: Promise<void>;
+}
+
 export class Worker<Data> {
   private readonly store: Store;
   private readonly keys: JobKeys;
@@ -63,11 +82,9 @@ export class Worker<Data> {
   private readonly stopped = new AbortController();
   /** The handlers that are running, each with the claims of its session. */
   private readonly running = new Map<Promise<void>, JobClaims>();
-  /** Claims that wait for a handler that continues after its `ack()`. */
-  private readonly slotWaiters = new Set<() => void>();
+  private readonly slots: JobSlots;
   private readonly tasks = new Set<Promise<unknown>>();
-  /** Updates the capacity of the current session. */
-  private advertise: (() => void) | undefined;
+  private term: Term | undefined;
   private failure: { readonly error: unknown } | undefined;
 
   constructor(
@@ -81,6 +98,10 @@ export class Worker<Data> {
     this.handler = handler;
     this.options = options;
     this.concurrency = options.concurrency ?? 1;
+    this.slots = new JobSlots(store.caller.connection.host, this.concurrency, {
+      onPrefetchChange: () => this.advertise(),
+      onStall: () => this.term && this.track(this.shareClaims(this.term), this.term),
+    });
     this.onError = options.onError ?? errorWarner(`the job queue ${JSON.stringify(keys.name)}`);
   }
 
@@ -89,6 +110,7 @@ export class Worker<Data> {
     if (signal?.aborted) return;
     const unsubscribe = signal && onAbort(signal, () => this.stopping.abort());
     const stop = new Promise<void>((resolve) => onAbort(this.stopping.signal, resolve));
+    onAbort(this.stopping.signal, () => this.slots.dismiss());
     const loops = this.startLoops().map((loop) =>
       loop.catch((error: unknown) => this.fail(error)).finally(() => this.stopping.abort()),
     );
@@ -108,7 +130,7 @@ export class Worker<Data> {
     const own = new Election(caller, space, `${keys.workers}${random.u32()}-${random.u32()}`);
     const shared = new Election(caller, space, keys.dispatcher);
     return [
-      own.runWhileLeader('0', (registration) => this.serve(registration), {
+      own.runWhileLeader(NO_CAPACITY, (registration) => this.serve(registration), {
         ttlSeconds: this.options.ttlSeconds,
         signal: this.stopped.signal,
         onRetry,
@@ -122,9 +144,9 @@ export class Worker<Data> {
   }
 
   private async drain(): Promise<void> {
-    this.advertise?.();
-    this.wakeSlotWaiters();
-    await Promise.allSettled(this.running.keys());
+    this.advertise();
+    do await Promise.allSettled(this.running.keys());
+    while (this.running.size > 0);
     const writes = Promise.all(this.tasks);
     await bounded(this.store.caller, writes, { timeoutMs: LAST_WRITES_MS }).catch(() => undefined);
   }
@@ -133,13 +155,15 @@ export class Worker<Data> {
 
   private async serve(registration: Leadership): Promise<void> {
     const { store, keys } = this;
-    const term = newLifetime(() => registration.signal.aborted);
-    const claims = new JobClaims(store, keys, registration.isHeld, term.signal);
+    const lifetime = newLifetime(() => registration.signal.aborted);
+    const claims = new JobClaims(store, keys, registration.isHeld, lifetime.signal);
+    const advertised = Promise.resolve();
+    const term = { registration, lifetime, claims, capacity: NO_CAPACITY, advertised };
     const prefix = keys.claimsOf(workerOf(registration.key));
     const options = { fromRevision: registration.revision, only: 'put' } as const;
     try {
-      await whileLinked(term, [registration.signal], async (signal) => {
-        this.advertise = this.advertiser(registration, claims, term);
+      await whileLinked(lifetime, [registration.signal], async (signal) => {
+        this.term = term;
         this.advertise();
         const watch = new Watch(store.caller, store.space, { prefix }, { ...options, signal });
         for await (const { events } of watch)
@@ -147,37 +171,53 @@ export class Worker<Data> {
             this.track(this.process(claims, { id: entry.key.slice(prefix.length), entry }), term);
       });
     } catch (error) {
-      term.abort(error);
+      lifetime.abort(error);
       throw error;
     } finally {
-      this.advertise = undefined;
+      this.term = undefined;
+      this.slots.dismiss();
     }
   }
 
-  /** Handlers of earlier sessions that are still running reduce the capacity. */
-  private advertiser(registration: Leadership, claims: JobClaims, term: Lifetime): () => void {
-    let advertised = 0;
-    let last = Promise.resolve();
-    const update = async (): Promise<void> => {
-      const stale = [...this.running.values()].filter((owner) => owner !== claims);
-      const capacity = this.stopping.signal.aborted ? 0 : this.concurrency - stale.length;
-      if (capacity === advertised) return;
-      advertised = capacity;
-      await registration.proclaim(String(capacity), { signal: term.signal });
-    };
-    return () => {
-      last = last.then(update);
-      this.track(last, term);
-    };
+  private advertise(): void {
+    const term = this.term;
+    if (term === undefined) return;
+    term.advertised = term.advertised.then(async () => {
+      const capacity = this.stopping.signal.aborted ? NO_CAPACITY : this.capacityOf(term);
+      if (capacity === term.capacity) return;
+      term.capacity = capacity;
+      const limits = { signal: term.lifetime.signal };
+      await persistently(this.store.caller, limits, () =>
+        term.registration.proclaim(capacity, limits),
+      );
+    });
+    this.track(term.advertised, term);
+  }
+
+  /** Handlers of earlier sessions that are still running occupy their slots. */
+  private capacityOf({ claims }: Term): string {
+    const stale = [...this.running.values()].filter((owner) => owner !== claims);
+    const slots = this.concurrency - stale.length;
+    const capacity: Capacity = { slots, prefetch: slots > 0 ? this.slots.prefetch : 0 };
+    return JSON.stringify(capacity);
+  }
+
+  /** Gives up the claims that wait behind slow jobs. A sole worker keeps them, and thereby their order. */
+  private async shareClaims(term: Term): Promise<void> {
+    this.advertise();
+    await term.advertised;
+    const then = [list({ prefix: this.keys.workers }, { limit: 1, keysOnly: true })];
+    const { results } = await repeatTxn(this.store, { then }, { signal: term.lifetime.signal });
+    if (results.some(({ count }) => count > 1)) this.slots.dismiss();
   }
 
   /** A write that fails for good ends the session, which returns all its claims to the queue. */
-  private track(task: Promise<void>, term: Lifetime): void {
+  private track(task: Promise<void>, { lifetime }: Term): void {
     const tracked: Promise<unknown> = task.then(
       () => this.tasks.delete(tracked),
       (error: unknown) => {
         this.tasks.delete(tracked);
-        term.abort(error);
+        lifetime.abort(error);
       },
     );
     this.tasks.add(tracked);
@@ -188,13 +228,10 @@ export class Worker<Data> {
   private async process(claims: JobClaims, claim: JobClaim): Promise<void> {
     const data = await claims.read(claim);
     if (data === undefined) return void (await claims.drop(claim));
-    const history = claim.entry.json<JobHistory>();
-    const job = new JobRun(claims, claim, history.failures + 1, data.json<Data>());
-    while (this.running.size >= this.concurrency && !this.stopping.signal.aborted)
-      await new Promise<void>((resolve) => this.slotWaiters.add(resolve));
-    claims.signal.throwIfAborted();
-    if (this.stopping.signal.aborted)
-      return void (await claims.move(claim, timedKey(this.keys.delayed, 0, claim.id), history));
+    const { failures } = claim.entry.json<JobHistory>();
+    const job = new JobRun(claims, claim, failures + 1, data.json<Data>());
+    if (this.stopping.signal.aborted || !(await this.slots.acquire()))
+      return void (await claims.release(claim));
     try {
       await this.runHandler(claims, job);
     } catch (error) {
@@ -207,21 +244,17 @@ export class Worker<Data> {
   }
 
   private async runHandler(claims: JobClaims, job: JobRun<Data>): Promise<void> {
-    // The handler starts after it is registered, because it may stop the worker.
-    const run = Promise.resolve().then(() => job.run(this.handler));
+    const { clock } = this.store.caller.connection.host;
+    const startUs = clock.monotonicUs();
+    const run = job.run(this.handler);
     this.running.set(run, claims);
     try {
       await run;
     } finally {
       this.running.delete(run);
-      this.wakeSlotWaiters();
-      if (claims.signal.aborted) this.advertise?.();
+      this.slots.release(clock.monotonicUs() - startUs);
+      if (claims !== this.term?.claims) this.advertise();
     }
-  }
-
-  private wakeSlotWaiters(): void {
-    for (const wake of this.slotWaiters) wake();
-    this.slotWaiters.clear();
   }
 
   private retryLater(claims: JobClaims, claim: JobClaim, error: unknown): Promise<unknown> {

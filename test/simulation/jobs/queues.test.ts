@@ -3,11 +3,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { missing, put } from '../../src/client/client.js';
-import { ClientCluster, MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
-import { countFrom, SEED } from '../harness/run-settings.js';
-import { scenario, times } from './client-scenario.js';
-import { newMachine } from './job-machines.js';
+import { missing, put } from '../../../src/client/client.js';
+import { ClientCluster, MEMBER_FAULTS } from '../../../src/sim/client-cluster.js';
+import { countFrom, SEED } from '../../harness/run-settings.js';
+import { scenario, times } from '../client-scenario.js';
+import { newMachine } from './machines.js';
 
 const EMPTY = { waiting: 0, active: 0, delayed: 0, dead: 0 };
 
@@ -236,6 +236,83 @@ scenario(
   },
 );
 
+for (const isAlone of [false, true]) {
+  const title = isAlone ? 'a sole worker keeps them in order' : 'another worker takes them';
+  scenario(`prefetched jobs behind a slow one: ${title}`, 1, async (cluster, client) => {
+    const queue = client.jobQueue('q');
+    await times(600, (i) => queue.enqueue(i));
+    const seen = [];
+    const handler = ({ data }) => seen.push(data) === 200 && cluster.sleep(10_000);
+    startWorker(cluster, queue, handler);
+    await cluster.until(() => seen.length === 200);
+    await cluster.sleep(100);
+    assert.ok((await queue.counts()).active > 100);
+    if (!isAlone) startWorker(cluster, cluster.newClient('other').jobQueue('q'), handler);
+    await cluster.sleep(2000);
+    assert.equal(seen.length, isAlone ? 200 : 600);
+    await drained(cluster, queue);
+    if (!isAlone) seen.sort((a, b) => a - b);
+    assert.deepEqual(
+      seen,
+      Array.from({ length: 600 }, (_, i) => i),
+    );
+  });
+}
+
+scenario('a stop returns the prefetched jobs to their places', 1, async (cluster, client) => {
+  const queue = client.jobQueue('q');
+  await times(600, (i) => queue.enqueue(i, { id: `${600 - i}` }));
+  const seen = [];
+  await new Promise((resolve) => {
+    const stop = startWorker(
+      cluster,
+      queue,
+      ({ data }) => seen.push(data) === 200 && resolve(stop()),
+    );
+  });
+  assert.equal(seen.length, 200);
+  startWorker(cluster, queue, ({ data }) => seen.push(data));
+  await drained(cluster, queue);
+  assert.deepEqual(
+    seen,
+    Array.from({ length: 600 }, (_, i) => i),
+  );
+});
+
+scenario(
+  'handlers that block the event loop do not cost the session',
+  1,
+  async (cluster, client) => {
+    await times(300, (i) => client.jobQueue('q').enqueue(i));
+    const { client: own, host } = newMachine(cluster, 'worker');
+    const seen = [];
+    const handler = ({ data }) => seen.push(data) > 200 && host.bill(100_000);
+    startWorker(cluster, own.jobQueue('q'), handler, { ttlSeconds: 3 });
+    await drained(cluster, client.jobQueue('q'));
+    assert.equal(seen.length, 300);
+  },
+);
+
+scenario(
+  'a handler that outlives its session keeps only its own slot',
+  1,
+  async (cluster, client) => {
+    const queue = client.jobQueue('q');
+    await queue.enqueue('x');
+    const finishers = [];
+    startWorker(cluster, queue, () => new Promise((finish) => finishers.push(finish)), {
+      concurrency: 2,
+    });
+    await cluster.until(() => finishers.length === 1);
+    await client.revokeLease((await client.kv.list({ prefix: 'q/_state/workers/' })).kvs[0].lease);
+    await queue.enqueue('y');
+    await cluster.sleep(3000);
+    assert.deepEqual([finishers.length, (await queue.counts()).waiting], [2, 1]);
+    finishers[0]();
+    await cluster.until(() => finishers.length === 3);
+  },
+);
+
 scenario('closing the client ends a worker, and aborts its jobs', 1, async (cluster, client) => {
   await client.jobQueue('q').enqueue(1);
   let signal: AbortSignal;
@@ -293,9 +370,11 @@ test('batches shrink to a low --max-txn-ops', () => {
 async function runUnderFaults(cluster: ClientCluster, memberFault: string): Promise<void> {
   await cluster.start(3);
   const { random } = cluster.newHost('faults');
+  const quick = new Set();
   const machines = ['a', 'b', 'c', 'd'].map((name) => newMachine(cluster, name));
   for (const { client, sleep } of machines) {
     const handler = async (job) => {
+      if (job.data === 'quick') return void quick.add(job.id);
       await sleep(random.below(600));
       if (job.data % 7 === 0 && job.attempt === 1) throw new Error('once');
       await job.ack({ then: [put(`done/${job.data}`, job.id)] });
@@ -317,9 +396,10 @@ async function runUnderFaults(cluster: ClientCluster, memberFault: string): Prom
   });
   await times(120, async (i) => {
     await cluster.sleep(i * 120);
-    await queue.enqueue(i);
+    await times(6, (at) => queue.enqueue(at === 0 ? i : 'quick'));
   });
   await drained(cluster, queue);
+  assert.equal(quick.size, 600);
   const { kvs } = await client.kv.list({ prefix: 'done/' });
   assert.deepEqual(
     kvs.map(({ version }) => version),

@@ -2,10 +2,10 @@
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
 import assert from 'node:assert/strict';
-import { put } from '../../src/client/client.js';
-import { MEMBER_FAULTS } from '../../src/sim/client-cluster.js';
-import { scenario } from './client-scenario.js';
-import { newMachine } from './job-machines.js';
+import { put } from '../../../src/client/client.js';
+import { MEMBER_FAULTS } from '../../../src/sim/client-cluster.js';
+import { scenario } from '../client-scenario.js';
+import { newMachine } from './machines.js';
 
 /** An instance that appends its ticks to `ticks`. */
 async function startRunner(cluster, name, ticks, { work, skewMs = 0, ...options } = {}) {

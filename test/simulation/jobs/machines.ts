@@ -1,8 +1,8 @@
 // Clients whose machines a test of jobs or schedules can crash, freeze or give another clock.
 
-import type { Client } from '../../src/client/client.js';
-import type { ClientCluster } from '../../src/sim/client-cluster.js';
-import type { SimHost } from '../../src/sim/world/sim-host.js';
+import type { Client } from '../../../src/client/client.js';
+import type { ClientCluster } from '../../../src/sim/client-cluster.js';
+import type { SimHost } from '../../../src/sim/world/sim-host.js';
 
 export interface Machine {
   readonly client: Client;

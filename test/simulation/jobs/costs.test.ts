@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClientCluster } from '../../src/sim/client-cluster.js';
-import { countFrom } from '../harness/run-settings.js';
-import { times } from './client-scenario.js';
+import { ClientCluster } from '../../../src/sim/client-cluster.js';
+import { countFrom } from '../../harness/run-settings.js';
+import { times } from '../client-scenario.js';
 
 const BACKLOG = countFrom('JOB_BACKLOG', 10_000, { deep: 100_000 });
 
@@ -36,7 +36,7 @@ function meter(client, cost): void {
 }
 
 /** Starts the workers, and measures the jobs after the first `skipped` ones. */
-async function costPerJob({ workers, concurrency, backlog, skipped, measured, isTrickle }) {
+async function costPerJob({ workers, concurrency, backlog, skipped, measured, isTrickle, jobMs }) {
   const cluster = new ClientCluster(1);
   const cost = { requests: 0, read: 0, covered: 0, messages: 0 };
   let [done, before, after] = [0, { ...cost }, undefined];
@@ -44,6 +44,7 @@ async function costPerJob({ workers, concurrency, backlog, skipped, measured, is
     if (workers === 1 && data !== done) cluster.fail(new Error(`job ${data} is out of order`));
     if (++done === skipped) before = { ...cost };
     if (done === skipped + measured) after = { ...cost };
+    return jobMs && cluster.sleep(jobMs);
   };
   await cluster.run(async () => {
     await cluster.start(1);
@@ -78,7 +79,9 @@ test('a job costs the same with a long backlog as with 1,000 jobs', async () => 
 
 for (const isTrickle of [false, true]) {
   test(`50 ${isTrickle ? 'idle' : 'busy'} workers need no more requests per job than one`, async () => {
-    const jobs = isTrickle ? { backlog: 0, skipped: 60 } : { backlog: 1000, skipped: 400 };
+    // Jobs of this length are not prefetched.
+    const busy = { backlog: 1000, skipped: 400, jobMs: 30 };
+    const jobs = isTrickle ? { backlog: 0, skipped: 60 } : busy;
     const load = { ...jobs, concurrency: 1, measured: 200, isTrickle };
     const one = await costPerJob({ ...load, workers: 1 });
     const fifty = await costPerJob({ ...load, workers: 50 });
@@ -86,3 +89,9 @@ for (const isTrickle of [false, true]) {
       assert.ok(fifty[name] <= one[name] * 1.1, `${name}: ${fifty[name]} and ${one[name]}`);
   });
 }
+
+test('short jobs share their requests, also among 50 workers', async () => {
+  const load = { workers: 50, concurrency: 1, backlog: 5000, skipped: 0, measured: 5000 };
+  const { requests, read } = await costPerJob(load);
+  assert.ok(requests < 0.5 && read < 2.1, `${requests} requests and ${read} keys`);
+});
