@@ -58,6 +58,27 @@ function queueRows(type: string, open, enqueue) {
   };
 }
 
+/** Runs a loop that ends only by its signal, until it calls `stop`. */
+async function untilFirstRun({ o }, loop): Promise<void> {
+  const first = new AbortController();
+  const signal = o.signal?.aborted ? o.signal : first.signal;
+  await loop(() => first.abort(), { signal, onError: assert.ifError });
+  o.signal?.throwIfAborted();
+}
+
+const working = (handler) => ({
+  except: ['timeoutMs', 'requireLeader'],
+  requestsMax: 30,
+  prepare: ({ c, id }) => c.jobQueue(id).enqueue('data'),
+  call: (row) =>
+    untilFirstRun(row, (stop, options) =>
+      row.c.jobQueue(row.id).work(async (job) => {
+        await handler(job, row);
+        stop();
+      }, options),
+    ),
+});
+
 /** A release is carried out in any case, so its options only limit the wait. */
 const RELEASE = ['an aborted signal', 'requireLeader'];
 /** The cluster stays as it is, and the server's rejection shows that the call has arrived. */
@@ -267,6 +288,21 @@ export const GRPC_CALLS = {
     prepare: ({ c, id }) => c.service('s').register(id),
     call: ({ o }, registration) => registration.close(o),
   },
+  'JobQueue.enqueue': { call: ({ c, o }) => c.jobQueue('q').enqueue('data', o) },
+  'JobQueue.counts': { call: ({ c, o }) => c.jobQueue('q').counts(o) },
+  'JobQueue.deadLetters': { call: ({ c, o }) => c.jobQueue('q').deadLetters(o).next() },
+  'JobQueue.retry': { call: ({ c, o }) => c.jobQueue('q').retry('id', o) },
+  'JobQueue.discard': { call: ({ c, o }) => c.jobQueue('q').discard('id', o) },
+  'JobQueue.work': working(() => undefined),
+  'Job.ack': working((job, { b, library }) => job.ack({ then: [library.put(b('k'), b('value'))] })),
+  'Schedule.run': {
+    except: ['timeoutMs', 'requireLeader'],
+    requestsMax: 15,
+    call: (row) =>
+      untilFirstRun(row, (stop, options) =>
+        row.c.schedule(row.id).run(stop, { everyMs: 1, ...options }),
+      ),
+  },
   'Topic.publish': { call: ({ c, b, o }) => c.topic('t').publish(b('value'), o) },
   'Topic.retain': { call: ({ c, o }) => c.topic('t').retain(5, o) },
   'Topic.info': { call: ({ c, o }) => c.topic('t').info(o) },
@@ -436,7 +472,7 @@ export const GRPC_HANDLES = {
 /** Methods that return at once, and take neither request options nor callbacks. */
 export const SYNCHRONOUS = {
   Client:
-    'barrier close doubleBarrier election logout priorityQueue queue readWriteLock ref semaphore service setEndpoints toJSON topic unref within',
+    'barrier close doubleBarrier election jobQueue logout priorityQueue queue readWriteLock ref schedule semaphore service setEndpoints toJSON topic unref within',
   Bytes: 'subarray',
   Cache: 'close get has list toJSON',
   ParsedCache: 'close get has list toJSON',
