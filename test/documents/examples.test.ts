@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { startEtcd } from '../../src/embed/etcd.js';
 import { ROOT } from '../harness/oracles.js';
 
@@ -28,6 +29,7 @@ test('examples', { timeout: 180_000 }, async (t) => {
         while (!unread.includes(`${line}\n`)) await once(child.stdout, 'data');
         unread = unread.slice(unread.indexOf(`${line}\n`) + line.length);
       },
+      exited,
       async interrupt(): Promise<void> {
         child.kill('SIGINT');
         assert.deepEqual(await exited, [0, null]);
@@ -59,6 +61,40 @@ test('examples', { timeout: 180_000 }, async (t) => {
     await kv.put('config/log-level', 'debug');
     await program.prints('log-level=debug pool-size=10');
     await program.interrupt();
+  });
+
+  await t.test('sharding', async () => {
+    const owners = async (expected: RegExp): Promise<string> => {
+      for (;;) {
+        const { kvs } = await kv.list({ prefix: 'sharding/shards/' });
+        const names = kvs.map(({ text }) => text).join('');
+        if (new Set(kvs.map(({ key }) => key.split('/')[2])).size === 8 && expected.test(names))
+          return names;
+        await sleep(20);
+      }
+    };
+    const a = start('sharding', 'a');
+    await owners(/^a{8}$/);
+    const b = start('sharding', 'b');
+    const shard = (await owners(/^(?=.*a)(?=.*b).{8}$/)).indexOf('b');
+    await a.prints(`a left shard ${shard}`);
+    await b.prints(`b serves shard ${shard}`);
+    await a.interrupt();
+    await owners(/^b{8}$/);
+    await b.interrupt();
+    assert.equal(await kv.count({ prefix: 'sharding/' }), 0);
+  });
+
+  await t.test('shared rate limit', async () => {
+    const changes = etcd.client.watch('limits/partner-api', { only: 'put' });
+    await changes.begun;
+    for (const program of ['a', 'b'].map((name) => start('rate-limit', name)))
+      assert.deepEqual(await program.exited, [0, null]);
+    const counts: number[] = [];
+    for await (const { events } of changes)
+      if (counts.push(...events.map(({ kv }) => kv.version)) >= 8) break;
+    assert.equal(counts.length, 8);
+    assert.ok(Math.max(...counts) <= 5, String(counts));
   });
 
   await t.test('leader-elected worker', async () => {
