@@ -31,6 +31,7 @@ const SUITES: Readonly<Record<string, string>> = {
   'small-host': 'a low memory limit, and logins beside busy programs',
   soak: 'real clients on long-lived connections, for half an hour',
   console: 'the web console on a large database',
+  jobs: 'the job queue beside BullMQ on Redis',
   client: 'the client library beside the last release and etcd3',
 };
 

@@ -9,7 +9,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs';
-import { renameSync, writeFileSync } from 'node:fs';
+import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { lockDescriptorNow } from '../../src/host/node/node-lock.js';
@@ -180,4 +180,30 @@ function rootAbove(folder: string): string {
   return existsSync(join(folder, 'package.json')) && !folder.endsWith('/dist')
     ? folder
     : rootAbove(dirname(folder));
+}
+
+const INSTALL_TIMEOUT_MS = 600_000;
+
+/** Installs the npm packages that a folder of interop pins. Undefined if that fails. */
+export function installedFolder(name: string): string | undefined {
+  const source = join(ROOT, 'interop', name);
+  const lock = readFileSync(join(source, 'package-lock.json'));
+  const key = createHash('sha256').update(lock).digest('hex').slice(0, 12);
+  const folder = join(ROOT, 'interop', 'bin', `${name}-${key}`);
+  if (!existsSync(folder)) buildAlone(() => existsSync(folder) || installPackages(name, source, folder));
+  return existsSync(folder) ? folder : undefined;
+}
+
+function installPackages(name: string, source: string, folder: string): void {
+  const fresh = `${folder}.${process.pid}`;
+  cpSync(source, fresh, { recursive: true });
+  const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
+  const options = { cwd: fresh, encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS } as const;
+  const { status, error, stderr } = spawnSync('npm', args, options);
+  if (status === 0) renameSync(fresh, folder);
+  else
+    console.log(
+      `skipped: ${requireTool(`${name} (${error?.message ?? stderr.split('\n')[0]})`, false)}`,
+    );
+  rmSync(fresh, { recursive: true, force: true });
 }

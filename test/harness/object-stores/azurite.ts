@@ -3,22 +3,19 @@
 // It is installed once under interop/bin. As a development dependency it would add 370 packages to
 // every checkout, and require Node.js 22.
 
-import { spawn, spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
 import type { KeptPair } from '../authority.js';
 import { freePort } from '../free-port.js';
-import { buildAlone, ROOT } from '../oracles.js';
-import { requireTool } from '../required-tools.js';
+import { installedFolder } from '../oracles.js';
 import { type StartedServer, whenReady } from './server-process.js';
 
 export const AZURE_ACCOUNT = 'account';
 export const AZURE_KEY = Buffer.alloc(64, 'test-key').toString('base64');
-const INSTALL_TIMEOUT_MS = 600_000;
 
 export interface Azurite extends StartedServer {
   readonly endpoint: string;
@@ -29,27 +26,8 @@ export interface Azurite extends StartedServer {
 
 /** The path of its program, or undefined if it cannot be installed. */
 export function findAzurite(): string | undefined {
-  const source = join(ROOT, 'interop', 'azurite');
-  const lock = readFileSync(join(source, 'package-lock.json'));
-  const key = createHash('sha256').update(lock).digest('hex').slice(0, 12);
-  const folder = join(ROOT, 'interop', 'bin', `azurite-${key}`);
-  if (!existsSync(folder)) buildAlone(() => existsSync(folder) || install(source, folder));
-  const program = join(folder, 'node_modules/azurite/dist/src/blob/main.js');
-  return existsSync(program) ? program : undefined;
-}
-
-function install(source: string, folder: string): void {
-  const fresh = `${folder}.${process.pid}`;
-  cpSync(source, fresh, { recursive: true });
-  const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
-  const options = { cwd: fresh, encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS } as const;
-  const { status, error, stderr } = spawnSync('npm', args, options);
-  if (status === 0) renameSync(fresh, folder);
-  else
-    console.log(
-      `skipped: ${requireTool(`Azurite (${error?.message ?? stderr.split('\n')[0]})`, false)}`,
-    );
-  rmSync(fresh, { recursive: true, force: true });
+  const folder = installedFolder('azurite');
+  return folder && join(folder, 'node_modules/azurite/dist/src/blob/main.js');
 }
 
 /** With `tls`, it also accepts Entra tokens, whose claims it checks but not their signature. */
