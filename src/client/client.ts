@@ -99,6 +99,11 @@ export type {
   UntypedMetadata,
 } from './recipes/services.js';
 export type { SubscribeOptions, Topic, TopicInfo, TopicMessage } from './recipes/topic.js';
+export type { Job } from './recipes/jobs/job.js';
+export type { AckSteps } from './recipes/jobs/job-claims.js';
+export type { DeadLetter, EnqueueOptions, JobCounts, JobQueue } from './recipes/jobs/job-queue.js';
+export type { Schedule, ScheduleOptions, Tick } from './recipes/jobs/schedule.js';
+export type { WorkOptions } from './recipes/jobs/worker.js';
 export type { ReadWriteLock, Semaphore } from './recipes/shared-locks.js';
 export type { ClientPort } from './calls/call-port.js';
 export type { Calls, Stream, Unary } from './calls/calls.js';
