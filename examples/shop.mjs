@@ -15,6 +15,7 @@ import { Client, put } from 'etcd-ts';
 
 const [role, name = `${role}-${process.pid}`] = process.argv.slice(2);
 const PACK = '/shop.Warehouse/Pack';
+const PACK_TIMEOUT_MS = 9000;
 const TTL_SECONDS = 5;
 
 const stop = new AbortController();
@@ -118,7 +119,8 @@ async function front() {
 
   async function ship(job) {
     console.log(`${name} packs ${job.id}`);
-    const packedBy = await call(PACK, Buffer.from, String, job.id);
+    const limit = { deadline: Date.now() + PACK_TIMEOUT_MS };
+    const packedBy = await call(PACK, Buffer.from, String, job.id, limit);
     const record = JSON.stringify({ ...job.data, packedBy, shippedBy: name });
     // A worker that has lost the job writes nothing.
     // biome-ignore lint/suspicious/noThenProperty: the name of a transaction's branch

@@ -6,6 +6,7 @@ import type { Address } from '../../host/host.js';
 import { rejectArgument } from '../calls/arguments.js';
 import { parseEndpoint } from '../calls/endpoint.js';
 import type { KeyValue } from '../calls/key-value.js';
+import { encodeJsonData } from './json-data.js';
 
 /** Metadata without a type argument is unchecked, like the result of `JSON.parse`. */
 // biome-ignore lint/suspicious/noExplicitAny: No other type both accepts every value and lets a program read its fields.
@@ -34,13 +35,7 @@ export function entryValue(
   name: string,
 ): string {
   const fields = { Op: 0, Addr: address, Metadata: metadata ?? null, ...record };
-  return JSON.stringify(fields, (_field, value) => {
-    const isLossy =
-      ['bigint', 'function', 'symbol'].includes(typeof value) ||
-      value instanceof Map ||
-      value instanceof Set;
-    return isLossy ? rejectArgument(name, 'JSON data', value) : value;
-  });
+  return encodeJsonData(fields, name);
 }
 
 /** Like Go, ignores the case of field names and skips values in another format. */

@@ -14,6 +14,7 @@ import type { Caller, RequestOptions } from '../../calls/calls.js';
 import type { KeySpace } from '../../calls/keys.js';
 import { del, get, list, type Operation, put } from '../../calls/operations.js';
 import { exists, missing } from '../../keyspace/txn.js';
+import { encodeJsonData } from '../json-data.js';
 import { Recipe } from '../recipe.js';
 import type { UntypedMetadata } from '../services.js';
 import type { Job } from './job.js';
@@ -54,6 +55,7 @@ const asJobId: Check<string> = (value, name) => {
 
 const ENQUEUE_CHECKS = { id: asJobId, ...REQUEST_CHECKS };
 
+/** A work queue that delivers each job at least once, from `client.jobQueue()`. */
 export class JobQueue<Data = UntypedMetadata> extends Recipe {
   private readonly keys = new JobKeys(this.name);
 
@@ -62,7 +64,7 @@ export class JobQueue<Data = UntypedMetadata> extends Recipe {
     const { caller, keys, space } = this;
     const limits = checkOptions(options, ENQUEUE_CHECKS);
     const id = limits.id ?? this.newId();
-    const value = encodeData(data);
+    const value = encodeJsonData(data, 'data');
     const jobKey = keys.job(id);
     const sizeBytes = value.length + 4 * space.key(jobKey, 'options.id').length;
     const operations = [put(jobKey, value), this.putWaiting(id)];
@@ -163,18 +165,4 @@ class Producer {
     this.lastTimeUs = Math.max(this.lastTimeUs + 1, nowUs);
     return this.lastTimeUs;
   }
-}
-
-/** Rejects what `JSON.stringify` would silently drop or empty. */
-function encodeData(data: unknown): string {
-  const text = JSON.stringify(data, (_name, value) => {
-    const isLossy =
-      ['bigint', 'function', 'symbol'].includes(typeof value) ||
-      value instanceof Map ||
-      value instanceof Set ||
-      value instanceof Promise ||
-      ArrayBuffer.isView(value);
-    return isLossy ? rejectArgument('data', 'JSON data', value) : value;
-  });
-  return text ?? rejectArgument('data', 'JSON data', data);
 }

@@ -71,6 +71,7 @@ interface Plan {
   readonly stop: AbortController;
 }
 
+/** Periodic work that runs on one instance, from `client.schedule()`. */
 export class Schedule extends Recipe {
   private readonly after = `${this.name}/_after`;
   private readonly store = { caller: this.caller, space: this.space };
