@@ -61,9 +61,10 @@ function queueRows(type: string, open, enqueue) {
 /** Runs a loop that ends only by its signal, until it calls `stop`. */
 async function untilFirstRun({ o }, loop): Promise<void> {
   const first = new AbortController();
-  const signal = o.signal?.aborted ? o.signal : first.signal;
-  await loop(() => first.abort(), { signal, onError: assert.ifError });
-  o.signal?.throwIfAborted();
+  const signal = AbortSignal.any([first.signal, o.signal ?? first.signal]);
+  const onError = (error, run) => run && first.abort(error);
+  await loop(() => first.abort('ran'), { signal, onError });
+  if (signal.reason !== 'ran') throw signal.reason;
 }
 
 const working = (handler) => ({

@@ -236,6 +236,48 @@ scenario(
   },
 );
 
+scenario('a stop does not wait for an ack() without a quorum', 3, async (cluster, client) => {
+  const queue = client.jobQueue('q');
+  await queue.enqueue('x');
+  let outcome: Promise<string>;
+  const stop = startWorker(cluster, queue, ({ ack }) => {
+    for (const member of cluster.members.slice(1)) member.running.crash();
+    outcome = ack().catch(({ reason }) => reason);
+    return outcome;
+  });
+  await cluster.until(() => outcome !== undefined);
+  const startMs = cluster.nowMs;
+  await stop();
+  assert.ok(cluster.nowMs - startMs < 9000);
+  assert.equal(await outcome, 'deadlineExceeded');
+});
+
+scenario(
+  'a backlog that grows beside a busy worker survives a compaction',
+  1,
+  async (cluster, client) => {
+    const queue = client.jobQueue('q');
+    const seen = [];
+    const errors = [];
+    let resume: () => void;
+    const paused = new Promise<void>((resolve) => {
+      resume = resolve;
+    });
+    const handler = ({ data }) => seen.push(data) === 1 && paused;
+    startWorker(cluster, queue, handler, { onError: (error) => errors.push(error) });
+    await cluster.sleep(500);
+    await times(4500, (i) => queue.enqueue(i));
+    await client.kv.compact((await client.kv.put('other', '')).revision);
+    resume();
+    await drained(cluster, queue);
+    assert.deepEqual(
+      seen,
+      Array.from({ length: 4500 }, (_, i) => i),
+    );
+    assert.deepEqual(errors, []);
+  },
+);
+
 for (const isAlone of [false, true]) {
   const title = isAlone ? 'a sole worker keeps them in order' : 'another worker takes them';
   scenario(`prefetched jobs behind a slow one: ${title}`, 1, async (cluster, client) => {

@@ -5,15 +5,18 @@
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
 import { Code } from '../../../base/errors.js';
+import type { TimerHandle } from '../../../host/host.js';
 import { clientError, hasReason } from '../../calls/etcd-error.js';
 import type { KeyValue } from '../../calls/key-value.js';
 import { del, get, type Operation, put } from '../../calls/operations.js';
+import { type Lifetime, onAbort } from '../../calls/signals.js';
+import { TIMED_OUT } from '../../calls/statuses.js';
 import { persistently } from '../../calls/waits.js';
 import { grantLease, type Lease } from '../../keyspace/session.js';
 import { type Condition, compare, type Operations, txn } from '../../keyspace/txn.js';
 import { type BatchWrite, type JobBatches, readBatches, writeBatches } from './job-batches.js';
 import { type JobHistory, type JobKeys, timedKey } from './job-keys.js';
-import { repeatTxn, type Store } from './repeatable-txn.js';
+import { LAST_WRITES_MS, repeatTxn, type Store } from './repeatable-txn.js';
 
 /** The ID of a finished job is kept for between one and two times this. */
 const ID_RETENTION_SECONDS = 300;
@@ -31,6 +34,13 @@ export interface AckSteps {
   readonly then?: Operations | undefined;
 }
 
+interface WorkerSession {
+  readonly isWorking: Condition;
+  readonly lifetime: Lifetime;
+  /** Aborts when the worker begins to stop. */
+  readonly stopping: AbortSignal;
+}
+
 interface IdLease {
   readonly granted: Promise<Lease>;
   readonly untilUs: number;
@@ -42,18 +52,18 @@ export class JobClaims {
   readonly signal: AbortSignal;
   private readonly store: Store;
   private readonly keys: JobKeys;
-  private readonly isWorking: Condition;
+  private readonly session: WorkerSession;
   private readonly reads: JobBatches<string, KeyValue | undefined>;
   private readonly writes: JobBatches<BatchWrite, void>;
   private idLease: IdLease | undefined;
 
-  constructor(store: Store, keys: JobKeys, isWorking: Condition, signal: AbortSignal) {
+  constructor(store: Store, keys: JobKeys, session: WorkerSession) {
     this.store = store;
     this.keys = keys;
-    this.isWorking = isWorking;
-    this.signal = signal;
+    this.session = session;
+    this.signal = session.lifetime.signal;
     this.reads = readBatches(store);
-    this.writes = writeBatches(store, [isWorking]);
+    this.writes = writeBatches(store, [session.isWorking]);
   }
 
   /** Undefined if the data was deleted, or another worker has finished the job. */
@@ -85,8 +95,8 @@ export class JobClaims {
   /** Not batched, because the steps of two jobs may conflict. */
   async finishWith(claim: JobClaim, steps: AckSteps): Promise<void> {
     const { entry, id } = claim;
-    const isClaimed = [this.isWorking, isUnchanged(entry)];
-    const result = await this.withIdLease((lease) => {
+    const isClaimed = [this.session.isWorking, isUnchanged(entry)];
+    const write = this.withIdLease((lease) => {
       const all = {
         if: [...isClaimed, ...(steps.if ?? [])],
         then: [del(entry.key), this.finished(claim, lease), ...(steps.then ?? [])],
@@ -94,6 +104,7 @@ export class JobClaims {
       };
       return repeatTxn(this.store, all, { signal: this.signal });
     });
+    const result = await this.unlessStopOutlasted(write);
     if (result.succeeded) return;
     const [job, check] = result.results;
     // An earlier copy of the transaction was applied.
@@ -106,6 +117,23 @@ export class JobClaims {
           'lockLost',
           `${subject}, because this worker has lost its claim`,
         );
+  }
+
+  /** A stop waits for the handlers, so one that waits for etcd in an outage makes it give up the session. */
+  private unlessStopOutlasted<Result>(write: Promise<Result>): Promise<Result> {
+    const { lifetime, stopping } = this.session;
+    const { connection } = this.store.caller;
+    let timer: TimerHandle | undefined;
+    const startTimer = (): void => {
+      const giveUp = (): void => lifetime.abort(connection.errorOf(TIMED_OUT));
+      timer = connection.host.timers.after(LAST_WRITES_MS, giveUp);
+    };
+    if (stopping.aborted) startTimer();
+    const unsubscribe = onAbort(stopping, startTimer);
+    return write.finally(() => {
+      unsubscribe();
+      timer?.cancel();
+    });
   }
 
   private finished({ id, entry }: JobClaim, lease: Lease): Operation<unknown> {

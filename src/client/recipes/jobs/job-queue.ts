@@ -54,6 +54,7 @@ const asJobId: Check<string> = (value, name) => {
 
 const ENQUEUE_CHECKS = { id: asJobId, ...REQUEST_CHECKS };
 
+/** A work queue that runs each job at least once. */
 export class JobQueue<Data = UntypedMetadata> extends Recipe {
   private readonly keys = new JobKeys(this.name);
 

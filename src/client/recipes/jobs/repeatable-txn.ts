@@ -12,6 +12,9 @@ const REPEATABLE_TXN = { ...kvMethods.txn, isRepeatable: true };
 const FIRST_TIMEOUT_MS = 2000;
 const TIMEOUT_MS_MAX = 30_000;
 
+/** How long a stop waits for its last writes. With the revocation, a stop in an outage takes under 10 s. */
+export const LAST_WRITES_MS = 3000;
+
 export interface Store {
   readonly caller: Caller;
   readonly space: KeySpace;

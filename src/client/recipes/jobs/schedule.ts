@@ -24,8 +24,7 @@ import { Recipe } from '../recipe.js';
 import { digits } from '../topic-keys.js';
 import { CLOCK_CHECK_MS } from './dispatcher.js';
 import { errorWarner } from './error-reports.js';
-import { repeatTxn } from './repeatable-txn.js';
-import { LAST_WRITES_MS } from './worker.js';
+import { LAST_WRITES_MS, repeatTxn } from './repeatable-txn.js';
 
 /** One run of a schedule. */
 export interface Tick {
@@ -71,6 +70,7 @@ interface Plan {
   readonly stop: AbortController;
 }
 
+/** Periodic work that runs on one instance at a time. */
 export class Schedule extends Recipe {
   private readonly after = `${this.name}/_after`;
   private readonly store = { caller: this.caller, space: this.space };

@@ -24,7 +24,7 @@ import {
   workerOf,
 } from './job-keys.js';
 import { JobSlots } from './job-slots.js';
-import { repeatTxn, type Store } from './repeatable-txn.js';
+import { LAST_WRITES_MS, repeatTxn, type Store } from './repeatable-txn.js';
 
 /** The options of `jobQueue.work()`. */
 export interface WorkOptions<Data> {
@@ -58,8 +58,6 @@ const DEFAULT_ATTEMPTS = 5;
 const RETRY_DELAY_MS_MAX = 3_600_000;
 /** No job starts for this long after the dispatcher has crashed. */
 const DISPATCHER_TTL_SECONDS = 5;
-/** How long a stop waits for acknowledgements. With the revocation, a stop in an outage takes under 10 s. */
-export const LAST_WRITES_MS = 3000;
 
 /** One session of a worker. */
 interface Term {
@@ -156,7 +154,11 @@ export class Worker<Data> {
   private async serve(registration: Leadership): Promise<void> {
     const { store, keys } = this;
     const lifetime = newLifetime(() => registration.signal.aborted);
-    const claims = new JobClaims(store, keys, registration.isHeld, lifetime.signal);
+    const claims = new JobClaims(store, keys, {
+      isWorking: registration.isHeld,
+      lifetime,
+      stopping: this.stopping.signal,
+    });
     const advertised = Promise.resolve();
     const term = { registration, lifetime, claims, capacity: NO_CAPACITY, advertised };
     const prefix = keys.claimsOf(workerOf(registration.key));
