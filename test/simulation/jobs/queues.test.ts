@@ -9,6 +9,8 @@ import { countFrom, SEED } from '../../harness/run-settings.js';
 import { scenario, times } from '../client-scenario.js';
 import { newMachine } from './machines.js';
 
+/** After this job a worker has its lease for finished IDs, so the next `ack()` is sent at once. */
+const WARM_UP = 'warm-up';
 const EMPTY = { waiting: 0, active: 0, delayed: 0, dead: 0 };
 
 /** Returns a function that stops the worker. */
@@ -138,9 +140,10 @@ scenario('a false condition of ack() fails the attempt', 1, async (cluster, clie
 
 scenario('the acknowledgement of a stale worker has no effect', 1, async (cluster, client) => {
   const queue = client.jobQueue('q');
-  await queue.enqueue('x');
+  for (const data of [WARM_UP, 'x']) await queue.enqueue(data);
   const runs = [];
-  const handler = (job) => new Promise((finish) => runs.push({ job, finish }));
+  const handler = (job) =>
+    job.data === WARM_UP || new Promise((finish) => runs.push({ job, finish }));
   const stale = newMachine(cluster, 'stale');
   startWorker(cluster, stale.client.jobQueue('q'), handler);
   await cluster.until(() => runs.length === 1);
@@ -180,8 +183,9 @@ scenario(
     loseResponses();
     await queue.enqueue('x');
     const own = client.jobQueue('own');
-    await own.enqueue('y');
+    for (const data of [WARM_UP, 'y']) await own.enqueue(data);
     startWorker(cluster, own, async (job) => {
+      if (job.data === WARM_UP) return;
       loseResponses();
       outcomes.push(
         await job.ack({ then: [put('result', '')] }).then(() => 'acknowledged', String),
@@ -277,6 +281,47 @@ scenario(
     assert.deepEqual(errors, []);
   },
 );
+
+scenario('a claim that the dispatcher sends twice starts one run', 1, async (cluster, client) => {
+  const queue = client.jobQueue('q');
+  const runs = [];
+  const handler = ({ data }) => new Promise(() => runs.push(data));
+  const { client: dispatcher } = newMachine(cluster, 'dispatcher');
+  await queue.enqueue('first');
+  startWorker(cluster, dispatcher.jobQueue('q'), handler);
+  await cluster.until(() => runs.length === 1);
+  startWorker(cluster, queue, handler, { concurrency: 2 });
+  await cluster.sleep(500);
+  const { caller } = dispatcher;
+  const unary = caller.unary.bind(caller);
+  let sentCount = 0;
+  caller.unary = (...args) => {
+    if (sentCount++ === 0) cluster.network.cut(cluster.members[0].name, 'dispatcher');
+    return unary(...args);
+  };
+  await queue.enqueue('second');
+  await cluster.sleep(2500);
+  assert.ok(sentCount > 1);
+  cluster.network.heal();
+  await cluster.sleep(5000);
+  assert.deepEqual(runs, ['first', 'second']);
+});
+
+scenario('the return of a stale handler does not finish its job', 1, async (cluster, client) => {
+  for (const data of [WARM_UP, 'x']) await client.jobQueue('q').enqueue(data);
+  const finishers = [];
+  const handler = ({ data }) => data === WARM_UP || new Promise((finish) => finishers.push(finish));
+  startWorker(cluster, cluster.newClient('stale').jobQueue('q'), handler);
+  await cluster.until(() => finishers.length === 1);
+  await cluster.sleep(100);
+  cluster.network.cut(cluster.members[0].name, 'stale');
+  await client.revokeLease((await client.kv.list({ prefix: 'q/_state/workers/' })).kvs[0].lease);
+  finishers[0]();
+  await cluster.sleep(500);
+  assert.deepEqual(await client.jobQueue('q').counts(), { ...EMPTY, active: 1 });
+  cluster.network.heal();
+  await cluster.until(() => finishers.length === 2);
+});
 
 for (const isAlone of [false, true]) {
   const title = isAlone ? 'a sole worker keeps them in order' : 'another worker takes them';
