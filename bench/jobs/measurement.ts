@@ -1,4 +1,5 @@
 // A process that fills one queue and then drains it, and prints the rate and the CPU time of both phases.
+// The same load runs once before, on another queue, so that V8 has compiled the code.
 
 import { performance } from 'node:perf_hooks';
 import { processCpuMs } from '../load/process-figures.js';
@@ -55,7 +56,10 @@ async function measure({ jobs, serverPid }: Measurement, run: () => Promise<void
 }
 
 const measurement: Measurement = JSON.parse(process.argv[2]);
-const queue = openQueue(measurement.server);
+const warmUp = openQueue('warm-up', measurement.server);
+await fill(warmUp, measurement);
+await drain(warmUp, measurement);
+const queue = openQueue('measured', measurement.server);
 await queue.unfinished();
 const enqueue = await measure(measurement, () => fill(queue, measurement));
 const work = await measure(measurement, () => drain(queue, measurement));

@@ -16,20 +16,18 @@ export type QueueServer =
   | { readonly kind: 'etcd'; readonly url: string }
   | { readonly kind: 'redis'; readonly port: number; readonly bullmqFolder: string };
 
-const NAME = 'bench';
-
-export function openQueue(server: QueueServer): BenchQueue {
+export function openQueue(name: string, server: QueueServer): BenchQueue {
   return server.kind === 'etcd'
-    ? etcdQueue(server.url)
-    : bullQueue(server.port, server.bullmqFolder);
+    ? etcdQueue(name, server)
+    : bullQueue(name, server.port, server.bullmqFolder);
 }
 
-function etcdQueue(endpoints: string): BenchQueue {
-  const queue = new Client({ endpoints }).jobQueue(NAME);
+function etcdQueue(name: string, { url: endpoints }: { readonly url: string }): BenchQueue {
+  const queue = new Client({ endpoints }).jobQueue(name);
   return {
     enqueue: (data) => queue.enqueue(data),
     work: (concurrency, handler) =>
-      void new Client({ endpoints }).jobQueue(NAME).work(handler, { concurrency }),
+      void new Client({ endpoints }).jobQueue(name).work(handler, { concurrency }),
     async unfinished() {
       const { waiting, active, delayed } = await queue.counts();
       return waiting + active + delayed;
@@ -37,14 +35,14 @@ function etcdQueue(endpoints: string): BenchQueue {
   };
 }
 
-function bullQueue(port: number, folder: string): BenchQueue {
+function bullQueue(name: string, port: number, folder: string): BenchQueue {
   const { Queue, Worker } = createRequire(join(folder, 'package.json'))('bullmq');
   const connection = { host: '127.0.0.1', port };
-  const queue = new Queue(NAME, { connection });
+  const queue = new Queue(name, { connection });
   return {
     enqueue: (data) => queue.add('job', data),
     work: (concurrency, handler) =>
-      void new Worker(NAME, async () => handler(), { connection, concurrency }),
+      void new Worker(name, async () => handler(), { connection, concurrency }),
     unfinished: () => queue.getJobCountByTypes('waiting', 'active', 'delayed'),
   };
 }

@@ -22,9 +22,9 @@ const RATIO_TARGET = 2;
 const PEER = 'BullMQ';
 
 const LOADS: Readonly<Record<string, JobLoad>> = {
-  'one-worker': { jobs: 100_000, producers: 100, workers: 1, concurrency: 100 },
-  'ten-workers': { jobs: 100_000, producers: 100, workers: 10, concurrency: 10 },
-  'fifty-workers': { jobs: 50_000, producers: 50, workers: 50, concurrency: 1 },
+  'one-worker': { jobs: 50_000, producers: 100, workers: 1, concurrency: 100 },
+  'ten-workers': { jobs: 50_000, producers: 100, workers: 10, concurrency: 10 },
+  'fifty-workers': { jobs: 30_000, producers: 50, workers: 50, concurrency: 1 },
   serial: { jobs: 5000, producers: 1, workers: 1, concurrency: 1 },
 };
 
