@@ -33,6 +33,8 @@ export class Shutdown {
   /** Those whose revocation has not succeeded yet, each with the time at which it should have expired. */
   private readonly due = new Map<OwnLease, number>();
   private readonly works = new Map<OwnLease, Set<Promise<unknown>>>();
+  /** The waits in progress, oldest first. */
+  private readonly waits = new Set<{ readonly untilUs: number }>();
   private outageUntilUs = Number.NEGATIVE_INFINITY;
   private released: Promise<void> | undefined;
   /** No session may be opened any more. */
@@ -108,7 +110,13 @@ export class Shutdown {
   }
 
   private async wait(subject: string, release: Promise<unknown>, outageMs: number): Promise<void> {
-    const timeoutMs = this.nowUs < this.outageUntilUs ? outageMs : WAIT_MS;
+    const { nowUs } = this;
+    const [oldest] = this.waits;
+    // A wait ends with the oldest one in progress, which has met the same outage.
+    const sharedMs = oldest === undefined ? WAIT_MS : Math.ceil((oldest.untilUs - nowUs) / 1000);
+    const timeoutMs = nowUs < this.outageUntilUs ? outageMs : Math.max(outageMs, sharedMs);
+    const own = { untilUs: nowUs + timeoutMs * 1000 };
+    this.waits.add(own);
     try {
       await bounded(this.caller, release, { timeoutMs });
     } catch (error) {
@@ -120,6 +128,8 @@ export class Shutdown {
       warnOnce(
         `etcdclient: could not release ${subject} (${error.message}); the keys may stay until the lease's TTL has passed`,
       );
+    } finally {
+      this.waits.delete(own);
     }
   }
 

@@ -118,8 +118,8 @@ export class LeaderLoop {
       } finally {
         // The next term repeats a failed revocation. The last one is part of the program's shutdown.
         const ended = this.endSession();
+        if (!signal?.aborted) await bounded(this.caller, ended, { signal }).catch(() => undefined);
         if (signal?.aborted) await this.caller.part(Shutdown).dispose('a leadership', ended);
-        else await ended.catch(() => undefined);
       }
       await sleep(this.caller, PAUSE_MS, signal).catch(() => undefined);
     }

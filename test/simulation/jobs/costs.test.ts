@@ -68,10 +68,12 @@ async function costPerJob({ workers, concurrency, backlog, skipped, measured, is
 
 test('a job costs the same with a long backlog as with 1,000 jobs', async () => {
   const load = { workers: 1, concurrency: 50 };
-  const short = await costPerJob({ ...load, backlog: 1000, skipped: 0, measured: 1000 });
-  const first = await costPerJob({ ...load, backlog: BACKLOG, skipped: 0, measured: 1000 });
+  // One job at a time, because the number of batches varies with the timing.
+  const serial = { workers: 1, concurrency: 1, jobMs: 30, skipped: 0, measured: 1000 };
+  const short = await costPerJob({ ...serial, backlog: 1000 });
+  const first = await costPerJob({ ...serial, backlog: BACKLOG });
   for (const name of ['requests', 'read', 'messages'])
-    assert.ok(first[name] <= short[name] * 1.1, `${name}: ${first[name]} and ${short[name]}`);
+    assert.ok(first[name] <= short[name] * 1.01, `${name}: ${first[name]} and ${short[name]}`);
   const later = await costPerJob({ ...load, backlog: BACKLOG, skipped: 500, measured: 3000 });
   assert.ok(later.read < 2.1 && later.requests < 0.2, JSON.stringify(later));
   assert.ok(later.covered < 4, JSON.stringify(later));

@@ -215,6 +215,56 @@ scenario('a job that crashes ten workers becomes a dead letter', 1, async (clust
   assert.match((await queue.deadLetters().next()).value.error, /sessions of 10 workers ended/);
 });
 
+scenario('the neighbours of a job that crashes its workers finish', 1, async (cluster, client) => {
+  const queue = client.jobQueue('q');
+  for (const id of ['a', 'b', 'poison', 'c', 'd']) await queue.enqueue(id, { id });
+  const finished = [];
+  let [starts, crashes] = [0, 0];
+  while ((await queue.counts()).dead === 0 || finished.length < 4) {
+    const { client: own, host, sleep } = newMachine(cluster, `w${starts++}`);
+    const handler = async ({ id }) => {
+      await sleep(id === 'poison' ? 100 : 300);
+      if (id !== 'poison') return finished.push(id);
+      crashes++;
+      host.crash();
+      return sleep(1);
+    };
+    startWorker(cluster, own.jobQueue('q'), handler, { ttlSeconds: 3, concurrency: 5 });
+    await cluster.sleep(10_000);
+    assert.ok(starts <= 11, `only ${finished} have finished`);
+  }
+  assert.equal(crashes, 10);
+  await drained(cluster, queue);
+  assert.deepEqual(await queue.counts(), { ...EMPTY, dead: 1 });
+  assert.equal((await queue.deadLetters().next()).value.id, 'poison');
+});
+
+scenario('a job outlasts any number of workers that never start it', 1, async (cluster, client) => {
+  const queue = client.jobQueue('q');
+  await queue.enqueue('blocker');
+  let unblock: (value?: unknown) => void;
+  const runs = [];
+  const handler = ({ data }) =>
+    data === 'blocker'
+      ? new Promise((resolve) => {
+          unblock = resolve;
+        })
+      : runs.push(data);
+  startWorker(cluster, queue, handler);
+  await cluster.until(() => unblock !== undefined);
+  for (let i = 0; i < 12; i++) {
+    const { client: own, host } = newMachine(cluster, `w${i}`);
+    startWorker(cluster, own.jobQueue('q'), assert.fail, { ttlSeconds: 60 });
+    await cluster.sleep(2000);
+    host.crash();
+  }
+  await queue.enqueue('innocent');
+  await cluster.sleep(90_000);
+  unblock();
+  await drained(cluster, queue);
+  assert.deepEqual(runs, ['innocent']);
+});
+
 scenario(
   'a stop finishes the running jobs, and is brief without a quorum',
   3,
@@ -236,7 +286,8 @@ scenario(
     for (const member of cluster.members.slice(1)) member.running.crash();
     const startMs = cluster.nowMs;
     await second();
-    assert.ok(cluster.nowMs - startMs < 9000);
+    await client[Symbol.asyncDispose]();
+    assert.ok(cluster.nowMs - startMs < 7000, `${cluster.nowMs - startMs} ms`);
   },
 );
 
@@ -252,7 +303,8 @@ scenario('a stop does not wait for an ack() without a quorum', 3, async (cluster
   await cluster.until(() => outcome !== undefined);
   const startMs = cluster.nowMs;
   await stop();
-  assert.ok(cluster.nowMs - startMs < 9000);
+  await client[Symbol.asyncDispose]();
+  assert.ok(cluster.nowMs - startMs < 7000, `${cluster.nowMs - startMs} ms`);
   assert.equal(await outcome, 'deadlineExceeded');
 });
 
@@ -417,7 +469,7 @@ scenario('closing the client ends a worker, and aborts its jobs', 1, async (clus
 
 scenario('bad input fails only its own call', 1, async (_, client) => {
   const queue = client.jobQueue('q');
-  for (const data of [undefined, { a: new Map() }, [1n], new Uint8Array(1)])
+  for (const data of [undefined, { a: new Map() }, [1n], new Uint8Array(1), [Buffer.of(1)]])
     await assert.rejects(queue.enqueue(data), /data must be JSON data/);
   await assert.rejects(queue.enqueue(1, { id: 'x'.repeat(513) }), /at most 512 characters/);
   await assert.rejects(queue.work(Boolean, { concurrency: 0 }), /concurrency must be a positive/);

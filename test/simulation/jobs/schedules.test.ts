@@ -54,6 +54,48 @@ scenario('a tick that finishes during a stop is not repeated', 1, async (cluster
   assert.deepEqual(gapsOf(ticks), [1]);
 });
 
+scenario('a stop lets a tick run to its end', 1, async (cluster) => {
+  let steps = 0;
+  const work = async ({ signal }) => {
+    for (; steps < 10 && !signal.aborted; steps++) await cluster.sleep(50);
+  };
+  const stop = await startRunner(cluster, 'a', [], { work });
+  await cluster.until(() => steps === 3);
+  await stop();
+  assert.equal(steps, 10);
+});
+
+scenario('a tick that throws during a stop is repeated', 1, async (cluster) => {
+  const ticks = [];
+  const work = () => cluster.sleep(300).then(assert.fail);
+  const stop = await startRunner(cluster, 'a', ticks, { work });
+  await startRunner(cluster, 'b', ticks);
+  await cluster.until(() => ticks.length === 1);
+  await stop();
+  await cluster.until(() => ticks.length === 2);
+  assert.deepEqual(gapsOf(ticks), [0]);
+});
+
+scenario('a tick that returns on its signal is repeated', 1, async (cluster) => {
+  const ticks = [];
+  const work = async ({ signal }, { client }) => {
+    void client[Symbol.asyncDispose]();
+    while (!signal.aborted) await cluster.sleep(50);
+  };
+  await startRunner(cluster, 'a', ticks, { work });
+  await startRunner(cluster, 'b', ticks);
+  await cluster.until(() => ticks.length === 2);
+  assert.deepEqual(gapsOf(ticks), [0]);
+});
+
+scenario('next is asked once for each time', 1, async (cluster) => {
+  const [ticks, asked] = [[], []];
+  const next = (after) => asked.push(after.getTime()) && after.getTime() + 1000;
+  await startRunner(cluster, 'a', ticks, { everyMs: undefined, next });
+  await cluster.until(() => ticks.length === 4);
+  assert.deepEqual(asked, [...new Set(asked)]);
+});
+
 scenario(
   'the successor repeats the tick of a dead runner, and skips those missed',
   1,

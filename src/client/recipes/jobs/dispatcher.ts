@@ -23,14 +23,14 @@ import {
   idOfTimed,
   type JobHistory,
   type JobKeys,
+  LOSSES_MAX,
+  SHARED_LOSSES_MAX,
   splitEntry,
   timedKey,
   workerOf,
 } from './job-keys.js';
 import { repeatTxn, type Store } from './repeatable-txn.js';
 
-/** A job that has outlived this many workers probably crashes them. */
-const LOSSES_MAX = 10;
 /** Bounds the effect of a change of the wall clock on a wait for it. */
 export const CLOCK_CHECK_MS = 60_000;
 
@@ -164,10 +164,11 @@ class Dispatcher {
     return entries.flatMap((entry) => {
       const { id } = splitEntry(keys.active, entry.key);
       const before = entry.json<JobHistory>();
-      const history = { ...before, losses: before.losses + 1 };
+      const losses = before.losses < SHARED_LOSSES_MAX ? before.losses + 1 : before.losses;
+      const history = { ...before, losses };
       const key = timedKey(keys.waiting, history.timeUs, id);
       if (history.losses < LOSSES_MAX) return [del(entry.key), put(key, JSON.stringify(history))];
-      const error = `the sessions of ${LOSSES_MAX} workers ended while they had claimed the job`;
+      const error = `the sessions of ${LOSSES_MAX} workers ended with this job, the last ${LOSSES_MAX - SHARED_LOSSES_MAX} while it ran alone`;
       return [del(entry.key), put(keys.dead + id, JSON.stringify({ ...history, error }))];
     });
   }

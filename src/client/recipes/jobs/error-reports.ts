@@ -20,7 +20,8 @@ export function errorWarner(subject: string): (error: unknown, run?: unknown) =>
 /** An application may throw anything, also an object that cannot be converted to a string. */
 export function textOf(error: unknown): string {
   try {
-    return String(error).slice(0, ERROR_LENGTH_MAX);
+    const text = String(error);
+    return (text === '[object Object]' ? JSON.stringify(error) : text).slice(0, ERROR_LENGTH_MAX);
   } catch {
     return 'an error without a message';
   }

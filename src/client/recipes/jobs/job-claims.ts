@@ -83,9 +83,20 @@ export class JobClaims {
   }
 
   /** Returns a job that has not started to its place in the queue. */
-  release(claim: JobClaim): Promise<unknown> {
-    const history = claim.entry.json<JobHistory>();
+  release(claim: JobClaim, history: JobHistory): Promise<unknown> {
     return this.move(claim, timedKey(this.keys.waiting, history.timeUs, claim.id), history);
+  }
+
+  /** Counts a loss in advance, which stays if the session ends during the run. Returns the changed claim. */
+  async countLoss({ id, entry }: JobClaim): Promise<JobClaim> {
+    const history = entry.json<JobHistory>();
+    const counted = JSON.stringify({ ...history, losses: history.losses + 1 });
+    const count = txn({ if: [isUnchanged(entry)], then: [put(entry.key, counted)] });
+    const steps = { if: [this.session.isWorking], then: [count, get(entry.key)] as const };
+    const result = await repeatTxn(this.store, steps, { signal: this.signal });
+    const changed = result.succeeded ? result.results[1] : undefined;
+    if (changed !== undefined) return { id, entry: changed };
+    throw clientError(Code.notFound, 'lockLost', 'the worker has lost its claims');
   }
 
   drop(claim: JobClaim): Promise<unknown> {

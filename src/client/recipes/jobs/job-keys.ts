@@ -19,7 +19,7 @@ export interface JobHistory {
   readonly timeUs: number;
   /** The runs in which the handler threw. */
   readonly failures: number;
-  /** The claims that ended with their worker's session. */
+  /** The claims that ended with their worker's session. See `SHARED_LOSSES_MAX`. */
   readonly losses: number;
   /** Only in a dead letter. */
   readonly error?: string;
@@ -32,6 +32,14 @@ export interface Capacity {
   /** The claims that it accepts beyond those. */
   readonly prefetch: number;
 }
+
+/**
+ * A lost session does not show which of its jobs was at fault, if any. After this many losses a job therefore
+ * runs alone, and only its worker counts further ones, just before each run.
+ */
+export const SHARED_LOSSES_MAX = 5;
+/** A job with this many losses becomes a dead letter. */
+export const LOSSES_MAX = 10;
 
 export const NO_CAPACITY = JSON.stringify({ slots: 0, prefetch: 0 });
 

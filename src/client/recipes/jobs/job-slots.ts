@@ -20,6 +20,7 @@ interface SlotEvents {
 
 interface Waiter {
   readonly sinceUs: number;
+  readonly isExclusive: boolean;
   resolve(hasSlot: boolean): void;
 }
 
@@ -30,6 +31,7 @@ export class JobSlots {
   private readonly events: SlotEvents;
   private readonly waiters = new Set<Waiter>();
   private usedCount = 0;
+  private isExclusiveRunning = false;
   private sample = { count: 0, totalUs: 0 };
   private stallTimer: TimerHandle | undefined;
   private yieldedUs = 0;
@@ -40,10 +42,15 @@ export class JobSlots {
     this.events = events;
   }
 
-  /** Resolves in the order of the calls; with false after `dismiss`. */
-  acquire(): Promise<boolean> {
+  /** A job that must run alone is running or waiting. */
+  get isReserved(): boolean {
+    return this.isExclusiveRunning || [...this.waiters].some(({ isExclusive }) => isExclusive);
+  }
+
+  /** Resolves in the order of the calls; with false after `dismiss`. An exclusive job runs alone. */
+  acquire(isExclusive: boolean): Promise<boolean> {
     return new Promise((resolve) => {
-      this.waiters.add({ sinceUs: this.host.clock.monotonicUs(), resolve });
+      this.waiters.add({ sinceUs: this.host.clock.monotonicUs(), isExclusive, resolve });
       this.admit();
     });
   }
@@ -51,15 +58,19 @@ export class JobSlots {
   release(durationUs: number): void {
     const { clock, timers } = this.host;
     this.usedCount--;
+    this.isExclusiveRunning = false;
     this.record(durationUs);
     // A chain of handlers that never wait would keep the event loop from renewing the session.
     if (clock.monotonicUs() - this.yieldedUs < PREFETCH_MS * 1000) this.admit();
     else timers.endOfTurn(this.resume);
   }
 
-  dismiss(): void {
-    for (const { resolve } of this.waiters) resolve(false);
-    this.waiters.clear();
+  dismiss(keepsExclusive = false): void {
+    for (const waiter of this.waiters) {
+      if (keepsExclusive && waiter.isExclusive) continue;
+      this.waiters.delete(waiter);
+      waiter.resolve(false);
+    }
     this.admit();
   }
 
@@ -70,11 +81,13 @@ export class JobSlots {
 
   private admit(): void {
     for (const waiter of this.waiters) {
-      if (this.usedCount === this.concurrency) {
+      const limit = waiter.isExclusive || this.isExclusiveRunning ? 1 : this.concurrency;
+      if (this.usedCount >= limit) {
         this.stallTimer ??= this.host.timers.after(STALL_MS, () => this.checkStall());
         return;
       }
       this.usedCount++;
+      this.isExclusiveRunning = waiter.isExclusive;
       this.waiters.delete(waiter);
       waiter.resolve(true);
     }

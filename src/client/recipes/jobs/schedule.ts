@@ -16,7 +16,7 @@ import {
   rejectArgument,
 } from '../../calls/arguments.js';
 import { get, put } from '../../calls/operations.js';
-import { whileLinked } from '../../calls/signals.js';
+import { onAbort } from '../../calls/signals.js';
 import { sleep, withDeadline } from '../../calls/waits.js';
 import { type Condition, compare, missing, txn } from '../../keyspace/txn.js';
 import { Election, type Leadership } from '../election.js';
@@ -34,7 +34,7 @@ export interface Tick {
   readonly time: Date;
   /** A fencing token: it grows with each new runner. */
   readonly token: number;
-  /** Aborts when the schedule stops, or another instance may take over. */
+  /** Aborts when another instance may take over. */
   readonly signal: AbortSignal;
   /** For transactions that only the current runner may make. */
   readonly isHeld: Condition;
@@ -48,7 +48,7 @@ export interface ScheduleOptions {
   readonly next?: ((after: Date) => Date | number | null | undefined) | undefined;
   /** How long a runner that has crashed blocks its successor; 60 by default. */
   readonly ttlSeconds?: number | undefined;
-  /** Stops this instance, and aborts the signal of its current tick. */
+  /** Stops this instance once its running tick has ended. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the errors of the work with their tick, and those that the schedule outlasts without one. */
   readonly onError?: ((error: unknown, tick?: Tick) => void) | undefined;
@@ -66,8 +66,11 @@ interface Plan {
   readonly work: (tick: Tick) => unknown;
   readonly nextMs: (afterMs: number) => number | undefined;
   readonly onError: (error: unknown, tick?: Tick) => void;
-  /** Stops this instance. */
+  /** The program's request to stop. */
+  readonly stopping: AbortSignal | undefined;
+  /** Ends this instance's part in the election. */
   readonly stop: AbortController;
+  isTickRunning: boolean;
 }
 
 /** Periodic work that runs on one instance, from `client.schedule()`. */
@@ -84,29 +87,38 @@ export class Schedule extends Recipe {
     const checked = checkOptions(options, SCHEDULE_CHECKS);
     const { ttlSeconds, onError = errorWarner(`the schedule ${JSON.stringify(this.name)}`) } =
       checked;
-    const plan = { work, nextMs: timingOf(checked), onError, stop: new AbortController() };
-    if (checked.signal?.aborted) return;
+    const { signal: stopping } = checked;
+    const stop = new AbortController();
+    const plan = { work, nextMs: timingOf(checked), onError, stopping, stop, isTickRunning: false };
+    if (stopping?.aborted) return;
+    const unsubscribe = stopping && onAbort(stopping, () => stopIfDue(plan));
     const election = new Election(this.caller, this.space, `${this.name}/_runner`);
-    await whileLinked(plan.stop, [checked.signal], (signal) =>
-      election.runWhileLeader('', (leadership) => this.lead(plan, leadership), {
+    try {
+      await election.runWhileLeader('', (leadership) => this.lead(plan, leadership), {
         ttlSeconds,
-        signal,
+        signal: stop.signal,
         onRetry: (error) => onError(error),
-      }),
-    );
+      });
+    } finally {
+      unsubscribe?.();
+    }
   }
 
   private async lead(plan: Plan, leadership: Leadership): Promise<void> {
     const { signal, isHeld, revision: token } = leadership;
+    // An iterator of a cron library advances with each call, so no time is asked for twice.
+    let known: { readonly afterMs: number; readonly dueMs: number | undefined } | undefined;
     for (;;) {
       const afterMs = await this.readAfterMs(leadership);
       if (afterMs === undefined) return leadership.resign();
-      const dueMs = plan.nextMs(afterMs);
+      const dueMs: number | undefined =
+        known?.afterMs === afterMs ? known.dueMs : plan.nextMs(afterMs);
       if (dueMs === undefined) return plan.stop.abort();
       while (this.nowMs() < dueMs)
         await sleep(this.caller, Math.min(dueMs - this.nowMs(), CLOCK_CHECK_MS), signal);
       const startMs = this.nowMs();
-      const hasMissed = (plan.nextMs(dueMs) ?? Number.POSITIVE_INFINITY) <= startMs;
+      known = { afterMs: dueMs, dueMs: plan.nextMs(dueMs) };
+      const hasMissed = (known.dueMs ?? Number.POSITIVE_INFINITY) <= startMs;
       const time = dateOf(dueMs);
       const id = `${this.name}@${time.toISOString()}`;
       await runTick(plan, { id, time, token, signal, isHeld });
@@ -143,14 +155,24 @@ export class Schedule extends Recipe {
   }
 }
 
-/** A tick that throws has run, unless its signal has aborted. */
-async function runTick({ work, onError }: Plan, tick: Tick): Promise<void> {
+function stopIfDue({ stopping, stop, isTickRunning }: Plan): void {
+  if (stopping?.aborted && !isTickRunning) stop.abort();
+}
+
+/** Rejects if the tick may be incomplete: its signal has aborted, or it has thrown during a stop. */
+async function runTick(plan: Plan, tick: Tick): Promise<void> {
+  const { work, onError, stopping } = plan;
   tick.signal.throwIfAborted();
+  plan.isTickRunning = true;
   try {
     await work(tick);
-  } catch (error) {
     tick.signal.throwIfAborted();
+  } catch (error) {
+    if (tick.signal.aborted || stopping?.aborted) throw error;
     onError(error, tick);
+  } finally {
+    plan.isTickRunning = false;
+    stopIfDue(plan);
   }
 }
 

@@ -20,6 +20,7 @@ import {
   type JobHistory,
   type JobKeys,
   NO_CAPACITY,
+  SHARED_LOSSES_MAX,
   timedKey,
   workerOf,
 } from './job-keys.js';
@@ -168,9 +169,11 @@ export class Worker<Data> {
         this.term = term;
         this.advertise();
         const watch = new Watch(store.caller, store.space, { prefix }, { ...options, signal });
-        for await (const { events } of watch)
-          for (const { kv: entry } of events)
+        for await (const { events } of watch) {
+          // A later version is this worker's own count of a loss.
+          for (const { kv: entry } of events.filter(({ kv }) => kv.version === 1))
             this.track(this.process(claims, { id: entry.key.slice(prefix.length), entry }), term);
+        }
       });
     } catch (error) {
       lifetime.abort(error);
@@ -199,7 +202,7 @@ export class Worker<Data> {
   /** Handlers of earlier sessions that are still running occupy their slots. */
   private capacityOf({ claims }: Term): string {
     const stale = [...this.running.values()].filter((owner) => owner !== claims);
-    const slots = this.concurrency - stale.length;
+    const slots = this.slots.isReserved ? 0 : this.concurrency - stale.length;
     const capacity: Capacity = { slots, prefetch: slots > 0 ? this.slots.prefetch : 0 };
     return JSON.stringify(capacity);
   }
@@ -210,7 +213,8 @@ export class Worker<Data> {
     await term.advertised;
     const then = [list({ prefix: this.keys.workers }, { limit: 1, keysOnly: true })];
     const { results } = await repeatTxn(this.store, { then }, { signal: term.lifetime.signal });
-    if (results.some(({ count }) => count > 1)) this.slots.dismiss();
+    // A job that must run alone stays, because no worker of a busy queue would become idle for it.
+    if (results.some(({ count }) => count > 1)) this.slots.dismiss(true);
   }
 
   /** A write that fails for good ends the session, which returns all its claims to the queue. */
@@ -227,22 +231,46 @@ export class Worker<Data> {
 
   // ---- one job
 
-  private async process(claims: JobClaims, claim: JobClaim): Promise<void> {
-    const data = await claims.read(claim);
-    if (data === undefined) return void (await claims.drop(claim));
-    const { failures } = claim.entry.json<JobHistory>();
-    const job = new JobRun(claims, claim, failures + 1, data.json<Data>());
-    if (this.stopping.signal.aborted || !(await this.slots.acquire()))
-      return void (await claims.release(claim));
+  private async process(claims: JobClaims, assigned: JobClaim): Promise<void> {
+    const data = await claims.read(assigned);
+    if (data === undefined) return void (await claims.drop(assigned));
+    const history = assigned.entry.json<JobHistory>();
+    const payload = data.json<Data>();
+    const claim = await this.takeSlot(claims, assigned, history);
+    if (claim === undefined) return;
+    const job = new JobRun(claims, claim, history.failures + 1, payload);
     try {
       await this.runHandler(claims, job);
     } catch (error) {
       claims.signal.throwIfAborted();
       this.report(error, job);
-      if (!job.isAcknowledged) await this.retryLater(claims, claim, error);
+      if (!job.isAcknowledged) await this.retryLater(claims, claim, history, error);
       return;
+    } finally {
+      if (claim !== assigned) this.advertise();
     }
     if (!job.isAcknowledged) await claims.finish(claim);
+  }
+
+  /** Resolves with the claim to run, or with undefined once the job has returned to the queue. */
+  private async takeSlot(
+    claims: JobClaims,
+    assigned: JobClaim,
+    history: JobHistory,
+  ): Promise<JobClaim | undefined> {
+    const isExclusive = history.losses >= SHARED_LOSSES_MAX;
+    const acquired = !this.stopping.signal.aborted && this.slots.acquire(isExclusive);
+    if (isExclusive) this.advertise();
+    if (!(await acquired)) return void (await claims.release(assigned, history));
+    if (!isExclusive) return assigned;
+    const claim = await claims.countLoss(assigned).catch((error: unknown) => {
+      this.slots.release(0);
+      this.advertise();
+      throw error;
+    });
+    if (!this.stopping.signal.aborted) return claim;
+    this.slots.release(0);
+    return void (await claims.release(claim, history));
   }
 
   private async runHandler(claims: JobClaims, job: JobRun<Data>): Promise<void> {
@@ -259,9 +287,13 @@ export class Worker<Data> {
     }
   }
 
-  private retryLater(claims: JobClaims, claim: JobClaim, error: unknown): Promise<unknown> {
+  private retryLater(
+    claims: JobClaims,
+    claim: JobClaim,
+    before: JobHistory,
+    error: unknown,
+  ): Promise<unknown> {
     const { keys } = this;
-    const before = claim.entry.json<JobHistory>();
     const history = { ...before, failures: before.failures + 1 };
     if (history.failures >= (this.options.attempts ?? DEFAULT_ATTEMPTS))
       return claims.move(claim, keys.dead + claim.id, { ...history, error: textOf(error) });
