@@ -190,7 +190,8 @@ export function installedFolder(name: string): string | undefined {
   const lock = readFileSync(join(source, 'package-lock.json'));
   const key = createHash('sha256').update(lock).digest('hex').slice(0, 12);
   const folder = join(ROOT, 'interop', 'bin', `${name}-${key}`);
-  if (!existsSync(folder)) buildAlone(() => existsSync(folder) || installPackages(name, source, folder));
+  if (!existsSync(folder))
+    buildAlone(() => existsSync(folder) || installPackages(name, source, folder));
   return existsSync(folder) ? folder : undefined;
 }
 
