@@ -112,7 +112,7 @@ export class ExportParser {
     const unknown = Object.keys(fields).find((name) => !RECORD_FIELDS.includes(name));
     if (unknown !== undefined)
       this.reject(`unknown field ${JSON.stringify(unknown)}; expected ${RECORD_FIELDS.join(', ')}`);
-    const key = latin1(this.bytesOf('key', fields.key, fields.key_base64));
+    const key = this.keyOf(fields);
     if (key === '') this.reject('the key is empty');
     if (this.lineOfKey.has(key))
       this.reject(`duplicate of the key in line ${this.lineOfKey.get(key)}`);
@@ -129,6 +129,12 @@ export class ExportParser {
     }
     if (lease !== null && typeof lease !== 'string') this.reject('"lease" must be a string');
     this.records.push({ key, value, lease: { id: lease ?? `line ${this.lineNumber}`, ttl } });
+  }
+
+  /** One character per byte, which an ASCII key has already. */
+  private keyOf({ key, key_base64: base64 }: Fields): string {
+    if (typeof key === 'string' && base64 === undefined && !/[^ -~]/.test(key)) return key;
+    return latin1(this.bytesOf('key', key, base64));
   }
 
   private bytesOf(name: string, plain: unknown = null, base64: unknown = null): Uint8Array {

@@ -32,6 +32,8 @@ import { remoteOf } from '../remotes.js';
 import { orphanObjection } from '../tenant-keys.js';
 
 const STANDARD_STREAM = '-';
+/** With Node's 64 KiB, the trips to the thread pool are a large part of an import. */
+const READ_BYTES = 1_048_576;
 /** Keys and values are written together once they have this size. */
 const WRITE_BYTES = 65_536;
 
@@ -113,7 +115,9 @@ export async function importKeys(call: Invocation): Promise<void> {
   let outcome = 'nothing was imported';
   try {
     const input =
-      path === STANDARD_STREAM ? call.surroundings.input.chunks() : createReadStream(path);
+      path === STANDARD_STREAM
+        ? call.surroundings.input.chunks()
+        : createReadStream(path, { highWaterMark: READ_BYTES });
     const records = await parseExport(withProgress(input, progress));
     const objection = await orphanObjection(call, remote.client, records);
     if (objection !== undefined) throw new Failure(ExitCode.error, objection);
