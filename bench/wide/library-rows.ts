@@ -19,6 +19,7 @@ interface Operation {
 
 const PUT = { code: "client.kv.put('key-' + index, value)", command: put(VALUE_BYTES) };
 const GET = { code: `client.kv.get('${keyOf(0)}')`, command: ['range', keyOf(0)] };
+const ENQUEUE = { ...PUT, code: "client.jobQueue('jobs').enqueue(value.toString())" };
 const LIST = {
   code: `client.rpc.kv.range({ key: '${PREFIX}', rangeEnd: '\\0' })`,
   command: ['range', PREFIX, '--prefix'],
@@ -88,6 +89,7 @@ export const LIBRARY_ROWS: readonly Row[] = [
     {
       put: clientRow(PUT),
       get: clientRow(GET),
+      enqueue: clientRow(ENQUEUE),
       list: { ...clientRow(LIST), size: [50, 'lists of 1,000 keys'] },
     },
   ),
