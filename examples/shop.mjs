@@ -127,7 +127,8 @@ async function front() {
     await job.ack({ then: [put(`shipped/${job.id}`, record)] });
   }
 
-  async function report({ isHeld, signal }) {
+  async function report({ isHeld }) {
+    const { signal } = stop;
     const count = await shop.kv.count({ prefix: 'shipped/' }, { signal });
     // biome-ignore lint/suspicious/noThenProperty: the name of a transaction's branch
     await shop.kv.txn({ if: [isHeld], then: [put('total', String(count))] }, { signal });

@@ -239,6 +239,24 @@ scenario('the neighbours of a job that crashes its workers finish', 1, async (cl
   assert.equal((await queue.deadLetters().next()).value.id, 'poison');
 });
 
+scenario('a job that ran alone is finished before the next starts', 1, async (cluster, client) => {
+  const queue = client.jobQueue('q');
+  for (const id of ['healthy', 'poison']) await queue.enqueue(id, { id });
+  for (const kv of (await client.kv.list({ prefix: 'q/_state/waiting/' })).kvs)
+    await client.kv.put(kv.key, JSON.stringify({ ...kv.json(), losses: 9 }));
+  const { client: own, host, sleep } = newMachine(cluster, 'w');
+  const handler = ({ id }) => {
+    if (id === 'healthy') return undefined;
+    host.crash();
+    return sleep(1);
+  };
+  startWorker(cluster, own.jobQueue('q'), handler, { ttlSeconds: 3, concurrency: 5 });
+  await cluster.sleep(1000);
+  startWorker(cluster, queue, Boolean);
+  await drained(cluster, queue);
+  assert.deepEqual(await queue.counts(), { ...EMPTY, dead: 1 });
+});
+
 scenario('a job outlasts any number of workers that never start it', 1, async (cluster, client) => {
   const queue = client.jobQueue('q');
   await queue.enqueue('blocker');

@@ -66,12 +66,14 @@ scenario('a stop lets a tick run to its end', 1, async (cluster) => {
 });
 
 scenario('a tick that throws during a stop is repeated', 1, async (cluster) => {
-  const ticks = [];
+  const [ticks, failed] = [[], []];
   const work = () => cluster.sleep(300).then(assert.fail);
-  const stop = await startRunner(cluster, 'a', ticks, { work });
+  const onError = (_, tick) => failed.push(tick.id);
+  const stop = await startRunner(cluster, 'a', ticks, { work, onError });
   await startRunner(cluster, 'b', ticks);
   await cluster.until(() => ticks.length === 1);
   await stop();
+  assert.deepEqual(failed, [ticks[0].id]);
   await cluster.until(() => ticks.length === 2);
   assert.deepEqual(gapsOf(ticks), [0]);
 });
@@ -86,6 +88,18 @@ scenario('a tick that returns on its signal is repeated', 1, async (cluster) => 
   await startRunner(cluster, 'b', ticks);
   await cluster.until(() => ticks.length === 2);
   assert.deepEqual(gapsOf(ticks), [0]);
+});
+
+scenario('a stop without a quorum waits once for a finished tick', 3, async (cluster) => {
+  const ticks = [];
+  const work = () => {
+    for (const member of cluster.members.slice(1)) member.running.crash();
+  };
+  const stop = await startRunner(cluster, 'a', ticks, { work, ttlSeconds: 60 });
+  await cluster.until(() => ticks.length === 1);
+  const startMs = cluster.nowMs;
+  await stop();
+  assert.ok(cluster.nowMs - startMs < 5500, `${cluster.nowMs - startMs} ms`);
 });
 
 scenario('next is asked once for each time', 1, async (cluster) => {

@@ -11,12 +11,11 @@ import type { KeyValue } from '../../calls/key-value.js';
 import { del, get, type Operation, put } from '../../calls/operations.js';
 import { type Lifetime, onAbort } from '../../calls/signals.js';
 import { TIMED_OUT } from '../../calls/statuses.js';
-import { persistently } from '../../calls/waits.js';
 import { grantLease, type Lease } from '../../keyspace/session.js';
 import { type Condition, compare, type Operations, txn } from '../../keyspace/txn.js';
 import { type BatchWrite, type JobBatches, readBatches, writeBatches } from './job-batches.js';
 import { type JobHistory, type JobKeys, timedKey } from './job-keys.js';
-import { LAST_WRITES_MS, repeatTxn, type Store } from './repeatable-txn.js';
+import { LAST_WRITES_MS, repeatPromptly, repeatTxn, type Store } from './repeatable-txn.js';
 
 /** The ID of a finished job is kept for between one and two times this. */
 const ID_RETENTION_SECONDS = 300;
@@ -178,8 +177,9 @@ export class JobClaims {
     const nowUs = caller.connection.host.clock.monotonicUs();
     const { idLease, signal } = this;
     if (idLease && nowUs < idLease.untilUs && idLease.uses++ < IDS_PER_LEASE_MAX) return idLease;
-    const grant = (): Promise<Lease> => grantLease(caller, 2 * ID_RETENTION_SECONDS, { signal });
-    const granted = persistently(caller, { signal }, grant);
+    const granted = repeatPromptly(caller, { signal }, (timeoutMs) =>
+      grantLease(caller, 2 * ID_RETENTION_SECONDS, { signal, timeoutMs }),
+    );
     granted.catch(() => {
       this.idLease = undefined;
     });

@@ -12,12 +12,24 @@ const REPEATABLE_TXN = { ...kvMethods.txn, isRepeatable: true };
 const FIRST_TIMEOUT_MS = 2000;
 const TIMEOUT_MS_MAX = 30_000;
 
-/** How long a stop waits for its last writes. With the revocation, a stop in an outage takes under 10 s. */
+/** How long a stopping worker waits for its last writes. */
 export const LAST_WRITES_MS = 3000;
 
 export interface Store {
   readonly caller: Caller;
   readonly space: KeySpace;
+}
+
+/** Repeats a write while members fail, with a timeout that starts short and grows. */
+export function repeatPromptly<Result>(
+  caller: Caller,
+  limits: RequestOptions,
+  send: (timeoutMs: number) => Promise<Result>,
+): Promise<Result> {
+  let attempts = 0;
+  return persistently(caller, limits, () =>
+    send(Math.min(FIRST_TIMEOUT_MS + 1000 * attempts++, TIMEOUT_MS_MAX)),
+  );
 }
 
 /** Repeats the transaction while members fail. The result is that of the last copy. */
@@ -31,10 +43,8 @@ export async function repeatTxn<
 ): Promise<TxnResult<Then, Else>> {
   const operation = txn(steps);
   const request = operation.requestOf(space).requestTxn ?? newTxnRequest();
-  let attempts = 0;
-  const responseTxn = await persistently(caller, limits, () => {
-    const timeoutMs = Math.min(FIRST_TIMEOUT_MS + 1000 * attempts++, TIMEOUT_MS_MAX);
-    return caller.unary(REPEATABLE_TXN, request, { ...limits, timeoutMs });
-  });
+  const responseTxn = await repeatPromptly(caller, limits, (timeoutMs) =>
+    caller.unary(REPEATABLE_TXN, request, { ...limits, timeoutMs }),
+  );
   return operation.resultOf({ responseTxn }, space);
 }

@@ -17,14 +17,15 @@ import {
 } from '../../calls/arguments.js';
 import { get, put } from '../../calls/operations.js';
 import { onAbort } from '../../calls/signals.js';
-import { sleep, withDeadline } from '../../calls/waits.js';
+import { bounded, sleep } from '../../calls/waits.js';
+import { Shutdown } from '../../keyspace/shutdown.js';
 import { type Condition, compare, missing, txn } from '../../keyspace/txn.js';
 import { Election, type Leadership } from '../election.js';
 import { Recipe } from '../recipe.js';
 import { digits } from '../topic-keys.js';
 import { CLOCK_CHECK_MS } from './dispatcher.js';
 import { errorWarner } from './error-reports.js';
-import { LAST_WRITES_MS, repeatTxn } from './repeatable-txn.js';
+import { repeatTxn } from './repeatable-txn.js';
 
 /** One run of a schedule. */
 export interface Tick {
@@ -121,8 +122,14 @@ export class Schedule extends Recipe {
       const hasMissed = (known.dueMs ?? Number.POSITIVE_INFINITY) <= startMs;
       const time = dateOf(dueMs);
       const id = `${this.name}@${time.toISOString()}`;
-      await runTick(plan, { id, time, token, signal, isHeld });
-      await this.advance(leadership, hasMissed ? startMs : dueMs);
+      plan.isTickRunning = true;
+      try {
+        await runTick(plan, { id, time, token, signal, isHeld });
+        await this.advance(plan, leadership, hasMissed ? startMs : dueMs);
+      } finally {
+        plan.isTickRunning = false;
+        stopIfDue(plan);
+      }
     }
   }
 
@@ -136,17 +143,20 @@ export class Schedule extends Recipe {
   }
 
   /** Also records a tick that has finished during a stop, so that the successor does not repeat it. */
-  private async advance({ signal, isHeld }: Leadership, afterMs: number): Promise<void> {
+  private async advance(
+    { stopping }: Plan,
+    { signal, isHeld }: Leadership,
+    afterMs: number,
+  ): Promise<void> {
     const value = digits(afterMs);
     const isLater = compare(this.after, 'value', '<', value);
     const steps = { if: [isHeld, isLater], then: [put(this.after, value)] };
+    const write = repeatTxn(this.store, steps, { signal });
     try {
-      await repeatTxn(this.store, steps, { signal });
+      await bounded(this.caller, write, { signal: stopping });
     } catch (error) {
-      if (!signal.aborted) throw error;
-      await withDeadline(this.caller, { timeoutMs: LAST_WRITES_MS }, undefined, (limits) =>
-        repeatTxn(this.store, steps, limits),
-      );
+      if (!stopping?.aborted) throw error;
+      await this.caller.part(Shutdown).dispose('a schedule', write);
     }
   }
 
@@ -160,20 +170,18 @@ function stopIfDue({ stopping, stop, isTickRunning }: Plan): void {
 }
 
 /** Rejects if the tick may be incomplete: its signal has aborted, or it has thrown during a stop. */
-async function runTick(plan: Plan, tick: Tick): Promise<void> {
-  const { work, onError, stopping } = plan;
+async function runTick({ work, onError, stopping }: Plan, tick: Tick): Promise<void> {
   tick.signal.throwIfAborted();
-  plan.isTickRunning = true;
   try {
     await work(tick);
-    tick.signal.throwIfAborted();
   } catch (error) {
-    if (tick.signal.aborted || stopping?.aborted) throw error;
-    onError(error, tick);
-  } finally {
-    plan.isTickRunning = false;
-    stopIfDue(plan);
+    tick.signal.throwIfAborted();
+    // Node.js wraps the reason of a signal in an AbortError.
+    const isStop = stopping?.aborted && [error, Object(error).cause].includes(stopping.reason);
+    if (!isStop) onError(error, tick);
+    if (stopping?.aborted) throw error;
   }
+  tick.signal.throwIfAborted();
 }
 
 function timingOf(options: ScheduleOptions): Plan['nextMs'] {

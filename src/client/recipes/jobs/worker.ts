@@ -239,17 +239,32 @@ export class Worker<Data> {
     const claim = await this.takeSlot(claims, assigned, history);
     if (claim === undefined) return;
     const job = new JobRun(claims, claim, history.failures + 1, payload);
+    if (claim === assigned) return this.runJob(claims, claim, history, job, true);
+    // The next job may crash the process, so this one keeps its slot until its loss is taken back.
+    await this.runJob(claims, claim, history, job, false).finally(() => this.endExclusive());
+  }
+
+  private async runJob(
+    claims: JobClaims,
+    claim: JobClaim,
+    history: JobHistory,
+    job: JobRun<Data>,
+    releasesSlot: boolean,
+  ): Promise<void> {
     try {
-      await this.runHandler(claims, job);
+      await this.runHandler(claims, job, releasesSlot);
     } catch (error) {
       claims.signal.throwIfAborted();
       this.report(error, job);
       if (!job.isAcknowledged) await this.retryLater(claims, claim, history, error);
       return;
-    } finally {
-      if (claim !== assigned) this.advertise();
     }
     if (!job.isAcknowledged) await claims.finish(claim);
+  }
+
+  private endExclusive(): void {
+    this.slots.release(0);
+    this.advertise();
   }
 
   /** Resolves with the claim to run, or with undefined once the job has returned to the queue. */
@@ -264,16 +279,19 @@ export class Worker<Data> {
     if (!(await acquired)) return void (await claims.release(assigned, history));
     if (!isExclusive) return assigned;
     const claim = await claims.countLoss(assigned).catch((error: unknown) => {
-      this.slots.release(0);
-      this.advertise();
+      this.endExclusive();
       throw error;
     });
     if (!this.stopping.signal.aborted) return claim;
-    this.slots.release(0);
+    this.endExclusive();
     return void (await claims.release(claim, history));
   }
 
-  private async runHandler(claims: JobClaims, job: JobRun<Data>): Promise<void> {
+  private async runHandler(
+    claims: JobClaims,
+    job: JobRun<Data>,
+    releasesSlot: boolean,
+  ): Promise<void> {
     const { clock } = this.store.caller.connection.host;
     const startUs = clock.monotonicUs();
     const run = job.run(this.handler);
@@ -282,7 +300,7 @@ export class Worker<Data> {
       await run;
     } finally {
       this.running.delete(run);
-      this.slots.release(clock.monotonicUs() - startUs);
+      if (releasesSlot) this.slots.release(clock.monotonicUs() - startUs);
       if (claims !== this.term?.claims) this.advertise();
     }
   }
