@@ -26,7 +26,10 @@ const UNAVOIDABLE = {
     ...['partition', 'heal', 'elect', 'advanceTime'].map((name) => `write EtcdCluster.${name}`),
   ],
   '0.8.0': ['write Client.rpc'],
+  '2.0.0': ['write Registration.update'],
 };
+/** 0.1.0 has no services. */
+const isMockedIn = (version, name) => version !== '0.1.0' || !name.includes(' Registration.');
 
 const isBefore = (version, other) => version.localeCompare(other, 'en', { numeric: true }) < 0;
 const comparisons = readdirSync(RELEASES).map((version) => [version, typeComparison(version)]);
@@ -47,7 +50,7 @@ for (const [version, { count, differences }] of comparisons) {
     const later = Object.entries(UNAVOIDABLE).filter(([release]) => isBefore(version, release));
     assert.deepEqual(
       new Set(differences(program).filter((one) => !GROWING.includes(one))),
-      new Set(later.flatMap(([, names]) => names)),
+      new Set(later.flatMap(([, names]) => names).filter((name) => isMockedIn(version, name))),
     );
   });
 }

@@ -38,7 +38,7 @@ export interface JobCounts {
 }
 
 /** A job that is no longer attempted. */
-export interface DeadLetter<Data> {
+export interface DeadLetter<Data = UntypedMetadata> {
   readonly id: string;
   readonly data: Data;
   /** The last error, as text. */

@@ -4,10 +4,11 @@ import { rejectArgument } from '../../calls/arguments.js';
 import { Printable } from '../../calls/printable.js';
 import { type Lifetime, newLifetime, onAbort } from '../../calls/signals.js';
 import { checkSteps } from '../../keyspace/txn.js';
+import type { UntypedMetadata } from '../service-format.js';
 import type { AckSteps, JobClaim, JobClaims } from './job-claims.js';
 
 /** What the handler of `jobQueue.work()` receives. */
-export interface Job<Data> {
+export interface Job<Data = UntypedMetadata> {
   readonly id: string;
   readonly data: Data;
   /** One more than the number of runs that threw. */

@@ -11,6 +11,7 @@ import { type Lifetime, newLifetime, onAbort, whileLinked } from '../../calls/si
 import { bounded, persistently } from '../../calls/waits.js';
 import { Watch } from '../../keyspace/watch.js';
 import { Election, type Leadership } from '../election.js';
+import type { UntypedMetadata } from '../service-format.js';
 import { dispatch } from './dispatcher.js';
 import { errorWarner, textOf } from './error-reports.js';
 import { type Job, JobRun } from './job.js';
@@ -28,7 +29,7 @@ import { JobSlots } from './job-slots.js';
 import { LAST_WRITES_MS, repeatTxn, type Store } from './repeatable-txn.js';
 
 /** The options of `jobQueue.work()`. */
-export interface WorkOptions<Data> {
+export interface WorkOptions<Data = UntypedMetadata> {
   /** How many jobs this worker runs at a time; 1 by default. */
   readonly concurrency?: number | undefined;
   /** How often the handler may throw before the job becomes a dead letter; 5 by default. */
