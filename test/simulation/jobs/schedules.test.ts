@@ -2,6 +2,7 @@
 // biome-ignore-all lint/suspicious/noThenProperty: the name of a transaction's branch
 
 import assert from 'node:assert/strict';
+import { getEventListeners } from 'node:events';
 import { put } from '../../../src/client/client.js';
 import { MEMBER_FAULTS } from '../../../src/sim/client-cluster.js';
 import { scenario } from '../client-scenario.js';
@@ -100,6 +101,64 @@ scenario('a stop without a quorum waits once for a finished tick', 3, async (clu
   const startMs = cluster.nowMs;
   await stop();
   assert.ok(cluster.nowMs - startMs < 5500, `${cluster.nowMs - startMs} ms`);
+});
+
+scenario('the abort of a stop is not an error of the tick', 1, async (_, client) => {
+  for (const wrap of [(reason) => reason, (cause) => new Error('aborted', { cause })]) {
+    const stop = new AbortController();
+    const work = () => {
+      stop.abort();
+      throw wrap(stop.signal.reason);
+    };
+    const errors = [];
+    const options = { everyMs: 1000, signal: stop.signal, onError: (error) => errors.push(error) };
+    await client.schedule('s').run(work, options);
+    assert.deepEqual(errors, []);
+  }
+});
+
+scenario('an aborted tick is neither reported nor recorded', 1, async (cluster, client) => {
+  for (const isThrown of [true, false]) {
+    const [ticks, failed] = [[], []];
+    const work = async ({ signal }) => {
+      if (ticks.length > 1) return;
+      await client.kv.delete({ prefix: 's/_runner/' });
+      await cluster.until(() => signal.aborted);
+      assert.ok(!isThrown);
+    };
+    const onError = (_, tick) => tick && failed.push(tick);
+    const stop = await startRunner(cluster, `runner ${isThrown}`, ticks, { work, onError });
+    await cluster.until(() => ticks.length === 2);
+    await stop();
+    assert.deepEqual([gapsOf(ticks), failed], [[0], []]);
+  }
+});
+
+scenario('the first tick is the next multiple of the interval', 1, async (cluster) => {
+  const ticks = [];
+  const stop = await startRunner(cluster, 'a', ticks, { everyMs: 10_000 });
+  await cluster.sleep(10_000);
+  await stop();
+  assert.deepEqual(
+    ticks.map(({ second }) => second % 10),
+    [0],
+  );
+});
+
+scenario('a run leaves no listener, and checks its arguments', 1, async (_, client) => {
+  const schedule = client.schedule('s');
+  const { signal } = new AbortController();
+  await schedule.run(assert.fail, { next: () => undefined, signal });
+  assert.deepEqual(getEventListeners(signal, 'abort'), []);
+  await schedule.run(assert.fail, { everyMs: 1, signal: AbortSignal.abort() });
+  await assert.rejects(schedule.run('report', { everyMs: 1 }), /work must be a function/);
+});
+
+scenario('a stop before the first tick runs none', 1, async (cluster) => {
+  const ticks = [];
+  const stop = await startRunner(cluster, 'a', ticks, { everyMs: 3_600_000 });
+  await stop();
+  assert.deepEqual(ticks, []);
 });
 
 scenario('next is asked once for each time', 1, async (cluster) => {

@@ -1,6 +1,5 @@
 // The outages that a program can meet when it starts or stops, and the warnings that it then emits.
 
-import { mock } from 'node:test';
 import type { ClientCluster } from '../../../src/sim/client-cluster.js';
 
 /** Each starts an outage of a three-member cluster, and returns the function that ends it. */
@@ -20,11 +19,13 @@ function crash(cluster: ClientCluster, members: ClientCluster['members']): () =>
 }
 
 export async function warningsOf(work: () => Promise<unknown>): Promise<string> {
-  const warn = mock.method(process, 'emitWarning', () => {});
+  const { emitWarning } = process;
+  const warnings = [];
+  process.emitWarning = (warning) => void warnings.push(warning);
   try {
     await work();
-    return warn.mock.calls.map((call) => call.arguments[0]).join('\n');
+    return warnings.join('\n');
   } finally {
-    warn.mock.restore();
+    process.emitWarning = emitWarning;
   }
 }

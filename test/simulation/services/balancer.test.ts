@@ -184,3 +184,85 @@ scenario('invalid arguments are named', 1, async (cluster, client) => {
   await assert.rejects(service.balancer({ ejectMs: -1 }), /options.ejectMs must be a number/);
   await assert.rejects(service.grpcResolver({}), /grpc must be the module @grpc\/grpc-js/);
 });
+
+scenario('a failed hedge leaves the slow attempt running', 1, async (cluster, client) => {
+  const { balancer } = await balanced(cluster, client, 'abc');
+  const startsMs = [];
+  const work = () =>
+    startsMs.push(cluster.nowMs) === 1 ? cluster.sleep(8000).then(() => 'slow') : refuse();
+  assert.equal(await balancer.run(work), 'slow');
+  assert.deepEqual(
+    startsMs.map((ms) => Math.round((ms - startsMs[0]) / 100)),
+    [0, 25, 25],
+  );
+});
+
+scenario('a change of the list does not delay the hedge', 1, async (cluster, client) => {
+  const { service, balancer } = await balanced(cluster, client, 'a');
+  const startMs = cluster.nowMs;
+  const result = balancer.run(({ address }) => (address === 'a' ? freeze() : address));
+  await cluster.sleep(1000);
+  await service.register('b');
+  assert.equal(await result, 'b');
+  assert.equal(Math.round((cluster.nowMs - startMs) / 100), 25);
+});
+
+scenario('a hedge counts against its instance only if it fails', 1, async (cluster, client) => {
+  const { service } = await balanced(cluster, client, 'ab');
+  for (const [hedge, served] of [
+    [freeze, 5],
+    [refuse, 0],
+  ]) {
+    const balancer = await service.balancer();
+    const addressOf = () => balancer.run(({ address }) => address);
+    if ((await addressOf()) === 'a') await addressOf();
+    for (let i = 0; i < 3; i++) {
+      await balancer.run(({ address }) => (address === 'a' ? cluster.sleep(2600) : hedge()));
+      // A request that is canceled passes the turn of b, and changes no count.
+      const canceler = new AbortController();
+      const cancel = () => canceler.abort() ?? freeze();
+      await assert.rejects(balancer.run(cancel, { signal: canceler.signal }));
+    }
+    assert.equal(countOf('b', (await times(10, addressOf)).join('')), served);
+  }
+});
+
+scenario('a canceled or widely slow request ejects no instance', 1, async (cluster, client) => {
+  const { faults, run, tried } = await balanced(cluster, client, 'ab');
+  for (let i = 0; i < 8; i++) {
+    const canceler = new AbortController();
+    faults.a = () => canceler.abort(new RangeError()) ?? freeze();
+    await run({ signal: canceler.signal }).catch(() => undefined);
+  }
+  delete faults.a;
+  assert.equal(countOf('a', await tried(10)), 5);
+  Object.assign(faults, { a: freeze, b: freeze });
+  for (let i = 0; i < 4; i++) await assert.rejects(run({ timeoutMs: 200 }));
+  delete faults.a;
+  delete faults.b;
+  assert.equal(countOf('a', await tried(10)), 5);
+});
+
+scenario('a retry prefers an instance that is not ejected', 1, async (cluster, client) => {
+  const { service, balancer, faults, tried } = await balanced(cluster, client, 'abc');
+  faults.a = refuse;
+  await tried(12);
+  await service.register('b', { metadata: 'a change keeps the ejection' });
+  await cluster.sleep(100);
+  const retries = [];
+  for (let i = 0; i < 20; i++) {
+    let calls = 0;
+    retries.push(await balancer.run(({ address }) => (calls++ === 0 ? refuse() : address)));
+    await tried(2);
+  }
+  assert.deepEqual([...new Set(retries)].sort(), ['b', 'c']);
+});
+
+scenario('the first of two simultaneous results wins', 1, async (cluster, client) => {
+  const { balancer } = await balanced(cluster, client, 'ab');
+  const resolvers = [];
+  const result = balancer.run(() => new Promise((resolve) => resolvers.push(resolve)));
+  await cluster.until(() => resolvers.length === 2);
+  for (const [at, resolve] of resolvers.entries()) resolve(at);
+  assert.equal(await result, 0);
+});
