@@ -159,3 +159,68 @@ scenario('handles of a closed client are disposed at once', 1, async (cluster, c
   assert.equal(await warningsOf(() => Promise.all(handles.map(dispose))), '');
   assert.ok(cluster.nowMs - startMs < 10);
 });
+
+scenario('a shared session stays until its last function has ended', 1, async (cluster, other) => {
+  const client = cluster.newClient('leaving');
+  const session = await client.openSession();
+  const hold = (name, ms) => client.withLock(name, () => cluster.sleep(ms), { session });
+  const held = Promise.allSettled([hold('long', 3000), hold('short', 300), hold('middle', 1000)]);
+  await cluster.sleep(500);
+  const disposal = dispose(client);
+  await cluster.sleep(2000);
+  assert.equal(await other.kv.count({ prefix: 'long/' }), 1);
+  await Promise.all([disposal, held]);
+  assert.deepEqual(await keysOf(other), []);
+});
+
+scenario('overlapping waits end with the first, also after others', 3, async (cluster, client) => {
+  const [earlier, first, second] = await Promise.all([1, 2, 3].map(() => client.openSession()));
+  await dispose(earlier);
+  await cluster.sleep(2000);
+  await OUTAGES['no quorum'](cluster);
+  const startMs = cluster.nowMs;
+  const tookMs = (handle) => dispose(handle).then(() => Math.round(cluster.nowMs - startMs));
+  await warningsOf(async () => {
+    const both = [tookMs(first), cluster.sleep(3000).then(() => tookMs(second))];
+    for (const ms of await Promise.all(both)) assert.ok(ms >= 5000 && ms < 5050, `${ms} ms`);
+  });
+});
+
+scenario('short waits do not prolong an outage', 3, async (cluster, client) => {
+  const [first, second, third] = await Promise.all([1, 2, 3].map(() => client.openSession()));
+  await OUTAGES['no quorum'](cluster);
+  await warningsOf(async () => {
+    await dispose(first);
+    await cluster.sleep(9000);
+    await dispose(second);
+    await cluster.sleep(2000);
+    const startMs = cluster.nowMs;
+    await dispose(third);
+    assert.ok(cluster.nowMs - startMs >= 5000);
+  });
+});
+
+scenario('a lease that is gone already causes no warning', 1, async (cluster, other) => {
+  const client = cluster.newClient('leaving');
+  await other.revokeLease((await client.openSession()).id);
+  assert.equal(await warningsOf(() => dispose(client)), '');
+});
+
+scenario('a revocation that is denied causes a warning', 1, async (cluster, other) => {
+  const client = cluster.newClient('leaving');
+  await client.lock('lock');
+  await other.users.add('root', 'secret');
+  await other.users.grantRole('root', 'root');
+  await other.auth.enable();
+  assert.match(await warningsOf(() => dispose(client)), /could not release the client's sessions/);
+});
+
+scenario(
+  'a closed session does not delay the disposal in an outage',
+  3,
+  async (cluster, client) => {
+    await (await client.openSession()).close();
+    await OUTAGES['no quorum'](cluster);
+    assert.equal(await warningsOf(() => dispose(client)), '');
+  },
+);
