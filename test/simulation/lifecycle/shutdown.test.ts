@@ -221,6 +221,8 @@ scenario(
   async (cluster, client) => {
     await (await client.openSession()).close();
     await OUTAGES['no quorum'](cluster);
-    assert.equal(await warningsOf(() => dispose(client)), '');
+    const startMs = cluster.nowMs;
+    await dispose(client);
+    assert.equal(cluster.nowMs, startMs);
   },
 );

@@ -221,7 +221,9 @@ scenario('a hedge counts against its instance only if it fails', 1, async (clust
       // A request that is canceled passes the turn of b, and changes no count.
       const canceler = new AbortController();
       const cancel = () => canceler.abort() ?? freeze();
-      await assert.rejects(balancer.run(cancel, { signal: canceler.signal }));
+      await assert.rejects(balancer.run(cancel, { signal: canceler.signal }), {
+        name: 'AbortError',
+      });
     }
     assert.equal(countOf('b', (await times(10, addressOf)).join('')), served);
   }
@@ -237,7 +239,8 @@ scenario('a canceled or widely slow request ejects no instance', 1, async (clust
   delete faults.a;
   assert.equal(countOf('a', await tried(10)), 5);
   Object.assign(faults, { a: freeze, b: freeze });
-  for (let i = 0; i < 4; i++) await assert.rejects(run({ timeoutMs: 200 }));
+  for (let i = 0; i < 4; i++)
+    await assert.rejects(run({ timeoutMs: 200 }), { reason: 'deadlineExceeded' });
   delete faults.a;
   delete faults.b;
   assert.equal(countOf('a', await tried(10)), 5);
