@@ -13,7 +13,7 @@ import { Rotation } from './service-rotation.js';
 export interface BalancerOptions extends RequestOptions {
   /**
    * How long an attempt runs before another instance is tried as well. By default a quarter of the
-   * request's timeout. With Infinity, attempts never overlap.
+   * request's timeout, or 60,000 if it has none. With Infinity, attempts never overlap.
    */
   readonly hedgeAfterMs?: number | undefined;
   /** How long an instance is skipped after three failures in a row; 10,000 by default. */
@@ -22,6 +22,8 @@ export interface BalancerOptions extends RequestOptions {
 
 /** By default. It bounds how much a slow service's load can multiply. */
 const OVERLAPPING_ATTEMPTS_MAX = 4;
+/** For a request without a timeout, which a frozen instance would hold forever. */
+const UNLIMITED_HEDGE_AFTER_MS = 60_000;
 const EJECT_MS = 10_000;
 
 const asDuration = numberWhere('a number that is not negative', (ms) => ms >= 0);
@@ -62,8 +64,7 @@ export class Balancer<Metadata = UntypedMetadata> {
   ): Promise<Result> {
     asFunction(work, 'work');
     const limits = this.caller.withTimeout(checkOptions(options));
-    const hedgeAfterMs =
-      this.hedgeAfterMs ?? (limits.timeoutMs ?? Infinity) / OVERLAPPING_ATTEMPTS_MAX;
+    const hedgeAfterMs = this.hedgeAfterMs ?? defaultHedgeAfterMs(limits);
     const request = new BalancedRequest(this.caller, this.rotation, work, hedgeAfterMs);
     try {
       const result = await withDeadline(this.caller, limits, this.signal, ({ signal }) =>
@@ -89,4 +90,8 @@ export class Balancer<Metadata = UntypedMetadata> {
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }
+}
+
+function defaultHedgeAfterMs({ timeoutMs = Infinity }: RequestOptions): number {
+  return timeoutMs === Infinity ? UNLIMITED_HEDGE_AFTER_MS : timeoutMs / OVERLAPPING_ATTEMPTS_MAX;
 }

@@ -269,3 +269,11 @@ scenario('the first of two simultaneous results wins', 1, async (cluster, client
   for (const [at, resolve] of resolvers.entries()) resolve(at);
   assert.equal(await result, 0);
 });
+
+scenario('a request without a timeout leaves a frozen instance', 1, async (cluster, client) => {
+  const { balancer } = await balanced(cluster, client, 'ab');
+  const startMs = cluster.nowMs;
+  let calls = 0;
+  await balancer.run(() => (calls++ === 0 ? freeze() : undefined), { timeoutMs: Infinity });
+  assert.equal(Math.round((cluster.nowMs - startMs) / 1000), 60);
+});
