@@ -148,9 +148,12 @@ scenario('the first tick is the next multiple of the interval', 1, async (cluste
 scenario('a run leaves no listener, and checks its arguments', 1, async (_, client) => {
   const schedule = client.schedule('s');
   const { signal } = new AbortController();
-  await schedule.run(assert.fail, { next: () => undefined, signal });
+  const ticks = [];
+  const work = (tick) => ticks.push(tick);
+  await schedule.run(work, { next: () => undefined, signal });
   assert.deepEqual(getEventListeners(signal, 'abort'), []);
-  await schedule.run(assert.fail, { everyMs: 1, signal: AbortSignal.abort() });
+  await schedule.run(work, { everyMs: 1, signal: AbortSignal.abort() });
+  assert.deepEqual(ticks, []);
   await assert.rejects(schedule.run('report', { everyMs: 1 }), /work must be a function/);
 });
 

@@ -24,6 +24,7 @@ import {
   type JobHistory,
   type JobKeys,
   LOSSES_MAX,
+  mustRunAlone,
   SHARED_LOSSES_MAX,
   splitEntry,
   timedKey,
@@ -164,11 +165,11 @@ class Dispatcher {
     return entries.flatMap((entry) => {
       const { id } = splitEntry(keys.active, entry.key);
       const before = entry.json<JobHistory>();
-      const losses = before.losses < SHARED_LOSSES_MAX ? before.losses + 1 : before.losses;
+      const losses = mustRunAlone(before) ? before.losses : before.losses + 1;
       const history = { ...before, losses };
       const key = timedKey(keys.waiting, history.timeUs, id);
       if (history.losses < LOSSES_MAX) return [del(entry.key), put(key, JSON.stringify(history))];
-      const error = `the sessions of ${LOSSES_MAX} workers ended with this job, the last ${LOSSES_MAX - SHARED_LOSSES_MAX} while it ran alone`;
+      const error = `the sessions of ${LOSSES_MAX} workers ended while they held the job, and it ran alone on the last ${LOSSES_MAX - SHARED_LOSSES_MAX}; it probably crashes or blocks its process`;
       return [del(entry.key), put(keys.dead + id, JSON.stringify({ ...history, error }))];
     });
   }

@@ -41,6 +41,10 @@ export const SHARED_LOSSES_MAX = 5;
 /** A job with this many losses becomes a dead letter. */
 export const LOSSES_MAX = 10;
 
+export function mustRunAlone({ losses }: JobHistory): boolean {
+  return losses >= SHARED_LOSSES_MAX;
+}
+
 export const NO_CAPACITY = JSON.stringify({ slots: 0, prefetch: 0 });
 
 export class JobKeys {

@@ -13,10 +13,10 @@ import {
 import type { Caller, RequestOptions } from '../../calls/calls.js';
 import type { KeySpace } from '../../calls/keys.js';
 import { del, get, list, type Operation, put } from '../../calls/operations.js';
+import type { Unchecked } from '../../calls/unchecked.js';
 import { exists, missing } from '../../keyspace/txn.js';
 import { encodeJsonData } from '../json-data.js';
 import { Recipe } from '../recipe.js';
-import type { UntypedMetadata } from '../services.js';
 import type { Job } from './job.js';
 import { type BatchWrite, type JobBatches, writeBatches } from './job-batches.js';
 import { type JobHistory, JobKeys, timedKey } from './job-keys.js';
@@ -38,7 +38,7 @@ export interface JobCounts {
 }
 
 /** A job that is no longer attempted. */
-export interface DeadLetter<Data = UntypedMetadata> {
+export interface DeadLetter<Data = Unchecked> {
   readonly id: string;
   readonly data: Data;
   /** The last error, as text. */
@@ -56,7 +56,7 @@ const asJobId: Check<string> = (value, name) => {
 const ENQUEUE_CHECKS = { id: asJobId, ...REQUEST_CHECKS };
 
 /** A work queue that delivers each job at least once, from `client.jobQueue()`. */
-export class JobQueue<Data = UntypedMetadata> extends Recipe {
+export class JobQueue<Data = Unchecked> extends Recipe {
   private readonly keys = new JobKeys(this.name);
 
   /** Adds a job, and resolves with its ID. `data` is stored as JSON. Retries while members fail. */

@@ -55,11 +55,12 @@ export class JobSlots {
     });
   }
 
-  release(durationUs: number): void {
+  /** Without a duration, the job does not influence the prefetch. */
+  release(durationUs?: number): void {
     const { clock, timers } = this.host;
     this.usedCount--;
     this.isExclusiveRunning = false;
-    this.record(durationUs);
+    if (durationUs !== undefined) this.record(durationUs);
     // A chain of handlers that never wait would keep the event loop from renewing the session.
     if (clock.monotonicUs() - this.yieldedUs < PREFETCH_MS * 1000) this.admit();
     else timers.endOfTurn(this.resume);

@@ -3,12 +3,12 @@
 import { rejectArgument } from '../../calls/arguments.js';
 import { Printable } from '../../calls/printable.js';
 import { type Lifetime, newLifetime, onAbort } from '../../calls/signals.js';
+import type { Unchecked } from '../../calls/unchecked.js';
 import { checkSteps } from '../../keyspace/txn.js';
-import type { UntypedMetadata } from '../service-format.js';
 import type { AckSteps, JobClaim, JobClaims } from './job-claims.js';
 
 /** What the handler of `jobQueue.work()` receives. */
-export interface Job<Data = UntypedMetadata> {
+export interface Job<Data = Unchecked> {
   readonly id: string;
   readonly data: Data;
   /** One more than the number of runs that threw. */

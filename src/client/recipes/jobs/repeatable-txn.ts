@@ -1,4 +1,4 @@
-// Sends transactions whose conditions make a second copy harmless, so that they outlast a member.
+// Repeats writes whose second copy is harmless, so that they outlast a member.
 
 import { kvMethods } from '../../../wire/gen/methods.js';
 import { newTxnRequest } from '../../../wire/gen/etcdserverpb.js';

@@ -9,9 +9,9 @@ import { clientError } from '../../calls/etcd-error.js';
 import { list } from '../../calls/operations.js';
 import { type Lifetime, newLifetime, onAbort, whileLinked } from '../../calls/signals.js';
 import { bounded, persistently } from '../../calls/waits.js';
+import type { Unchecked } from '../../calls/unchecked.js';
 import { Watch } from '../../keyspace/watch.js';
 import { Election, type Leadership } from '../election.js';
-import type { UntypedMetadata } from '../service-format.js';
 import { dispatch } from './dispatcher.js';
 import { errorWarner, textOf } from './error-reports.js';
 import { type Job, JobRun } from './job.js';
@@ -20,8 +20,8 @@ import {
   type Capacity,
   type JobHistory,
   type JobKeys,
+  mustRunAlone,
   NO_CAPACITY,
-  SHARED_LOSSES_MAX,
   timedKey,
   workerOf,
 } from './job-keys.js';
@@ -29,7 +29,7 @@ import { JobSlots } from './job-slots.js';
 import { LAST_WRITES_MS, repeatTxn, type Store } from './repeatable-txn.js';
 
 /** The options of `jobQueue.work()`. */
-export interface WorkOptions<Data = UntypedMetadata> {
+export interface WorkOptions<Data = Unchecked> {
   /** How many jobs this worker runs at a time; 1 by default. */
   readonly concurrency?: number | undefined;
   /** How often the handler may throw before the job becomes a dead letter; 5 by default. */
@@ -240,9 +240,9 @@ export class Worker<Data> {
     const claim = await this.takeSlot(claims, assigned, history);
     if (claim === undefined) return;
     const job = new JobRun(claims, claim, history.failures + 1, payload);
-    if (claim === assigned) return this.runJob(claims, claim, history, job, true);
+    if (!mustRunAlone(history)) return this.runJob(claims, claim, history, job);
     // The next job may crash the process, so this one keeps its slot until its loss is taken back.
-    await this.runJob(claims, claim, history, job, false).finally(() => this.endExclusive());
+    await this.runJob(claims, claim, history, job).finally(() => this.endExclusive());
   }
 
   private async runJob(
@@ -250,10 +250,9 @@ export class Worker<Data> {
     claim: JobClaim,
     history: JobHistory,
     job: JobRun<Data>,
-    releasesSlot: boolean,
   ): Promise<void> {
     try {
-      await this.runHandler(claims, job, releasesSlot);
+      await this.runHandler(claims, job, !mustRunAlone(history));
     } catch (error) {
       claims.signal.throwIfAborted();
       this.report(error, job);
@@ -264,7 +263,7 @@ export class Worker<Data> {
   }
 
   private endExclusive(): void {
-    this.slots.release(0);
+    this.slots.release();
     this.advertise();
   }
 
@@ -274,7 +273,7 @@ export class Worker<Data> {
     assigned: JobClaim,
     history: JobHistory,
   ): Promise<JobClaim | undefined> {
-    const isExclusive = history.losses >= SHARED_LOSSES_MAX;
+    const isExclusive = mustRunAlone(history);
     const acquired = !this.stopping.signal.aborted && this.slots.acquire(isExclusive);
     if (isExclusive) this.advertise();
     if (!(await acquired)) return void (await claims.release(assigned, history));
