@@ -10,7 +10,7 @@ import { besideGo, type Row, rowsOf, type Workload } from './row.js';
 import type { Member, Stage, Usage } from './stage.js';
 
 const KEYS = [20_000, 'keys'] as const;
-const BINARY_KEYS = [2000, 'keys of 1 KiB'] as const;
+const LONG_VALUES = [2000, 'keys of 1 KiB'] as const;
 const GET = ['get', '--prefix', PREFIX];
 
 export async function filledMember(stage: Stage, kind?: ValueKind): Promise<Member> {
@@ -19,6 +19,18 @@ export async function filledMember(stage: Stage, kind?: ValueKind): Promise<Memb
 
 function etcdctl(args: readonly string[], kind?: ValueKind): Workload {
   return async (stage) => stage.etcdctl(await filledMember(stage, kind), ...args);
+}
+
+function getFields(kind: ValueKind): Workload {
+  return etcdctl([...GET, '-w', 'fields'], kind);
+}
+
+function history(kind: ValueKind): Pick<Row, 'run' | 'size' | 'baseline'> {
+  return {
+    run: etcdctl(['history', '--prefix', PREFIX], kind),
+    size: LONG_VALUES,
+    baseline: besideGo('get -w fields', getFields(kind)),
+  };
 }
 
 function onSnapshot(command: string, ...args: string[]): Workload {
@@ -75,7 +87,6 @@ async function restoreFromLog(stage: Stage): Promise<Usage> {
 
 const getJson = etcdctl([...GET, '-w', 'json']);
 const getKeys = etcdctl([...GET, '--keys-only']);
-const getBinaryFields = etcdctl([...GET, '-w', 'fields'], 'binary');
 const restore = onSnapshot('snapshot restore', '--data-dir=restored');
 const GO_JSON = besideGo('get -w json', getJson);
 const GO_KEYS = besideGo('get --keys-only', getKeys);
@@ -91,14 +102,12 @@ export const COMMAND_ROWS: readonly Row[] = [
       'get-keys': { run: getKeys },
       'get-hex': { run: etcdctl([...GET, '--hex']) },
       'get-protobuf': { run: etcdctl([...GET, '-w', 'protobuf']) },
-      'get-fields': { run: etcdctl([...GET, '-w', 'fields']) },
-      'get-fields-binary': { run: getBinaryFields, size: BINARY_KEYS },
+      'get-fields': { run: getFields('text') },
+      'get-fields-text': { run: getFields('long-text'), size: LONG_VALUES },
+      'get-fields-binary': { run: getFields('binary'), size: LONG_VALUES },
       'get-yaml': { run: etcdctl([...GET, '-w', 'yaml']), baseline: GO_JSON, target: 2 },
-      'history-binary': {
-        run: etcdctl(['history', '--prefix', PREFIX], 'binary'),
-        size: BINARY_KEYS,
-        baseline: besideGo('get -w fields', getBinaryFields),
-      },
+      'history-text': history('long-text'),
+      'history-binary': history('binary'),
       del: { run: etcdctl(['del', '--prefix', PREFIX, '--prev-kv']) },
       ls: { run: etcdctl(['ls', '--recursive', PREFIX]), baseline: GO_KEYS },
       du: { run: etcdctl(['du', PREFIX]), baseline: GO_KEYS },

@@ -16,6 +16,7 @@ export const VALUE_BYTES = 256;
 
 const VALUES = {
   text: (index: number) => `value ${index} `.padEnd(VALUE_BYTES, 'of a key, '),
+  'long-text': (index: number) => `value ${index} `.padEnd(1024, 'of a "key",\n'),
   /** Like Kubernetes' protobuf: short texts between bytes that are not valid UTF-8. */
   binary: (index: number) => {
     const value = Buffer.alloc(1024, 'app.kubernetes.io/name');

@@ -134,10 +134,11 @@ export class Gathering {
     let done = 0;
     for (let op = ops.from; op < to; op++) {
       // Old elements before the change stay; one with the same key gives way to it.
-      const index = done < count ? opIndex(leaf, batch, op, done) : count;
+      const found = findOp(leaf, batch, op, done);
+      const index = found < 0 ? ~found : found;
       if (index > done) this.addOldLeaf(leaf, done, index);
       done = index;
-      if (index < count && isOpAt(leaf, batch, op, index)) {
+      if (found >= 0) {
         assert(isBucketAt(leaf, index) === opsAreBuckets, 'a key stays a value or a bucket');
         done = index + 1;
       }
@@ -206,9 +207,9 @@ export function measureLeaf(leaf: PageRef, ops: OpRange): Measure {
   let from = 0;
   for (let op = ops.from; op < ops.to; op++) {
     const valueBytes = valueBytesOf(batch, op);
-    const index = from < old.count ? opIndex(leaf, batch, op, from) : old.count;
-    const isThere = index < old.count && isOpAt(leaf, batch, op, index);
-    from = isThere ? index + 1 : index;
+    const index = findOp(leaf, batch, op, from);
+    const isThere = index >= 0;
+    from = isThere ? index + 1 : ~index;
     if (isThere) {
       const at = leaf.base + PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
       count--;
@@ -246,11 +247,16 @@ export function branchUse(branch: PageRef): { readonly count: number; readonly s
   return { count, sizeBytes };
 }
 
-/** Index of the first element ≥ the change's key, at or after `from`. */
-function opIndex(leaf: PageRef, batch: SortedBatch, op: number, from: number): number {
+/** The index of the change's key, from `from` on. If it is missing, `~index` of the next key. */
+function findOp(leaf: PageRef, batch: SortedBatch, op: number, from: number): number {
   const { bytes, view, base } = leaf;
+  const count = pageCount(view, base);
+  if (from === count) return ~count;
+  // A compaction mostly deletes neighbours.
+  if (isOpAt(leaf, batch, op, from)) return from;
   const keyAt = batch.keyAt[op] as number;
-  return leafIndex(bytes, view, base, batch.keys, keyAt, keyBytesOf(batch, op), from);
+  const index = leafIndex(bytes, view, base, batch.keys, keyAt, keyBytesOf(batch, op), from);
+  return index < count && isOpAt(leaf, batch, op, index) ? index : ~index;
 }
 
 function isOpAt(leaf: PageRef, batch: SortedBatch, op: number, index: number): boolean {
