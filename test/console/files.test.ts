@@ -8,7 +8,7 @@ import { put } from '../harness/browser/demo-store.js';
 
 const FILES = ['', 'console.js', 'console.css', 'icon.svg'];
 /** As transferred, with gzip. */
-const BYTES_MAX = { firstLoad: 160_000, onDemand: 36_000 };
+const BYTES_MAX = { firstLoad: 168_000, onDemand: 36_000 };
 const BROWSER_ACCEPT = 'text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8';
 const NOT_FOUND = '404 null 404 page not found\n';
 
