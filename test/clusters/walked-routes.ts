@@ -71,6 +71,7 @@ export function routeRows(memberId: bigint): Record<PortName, Record<string, Rou
       '/console/traffic': { access: 'root', status: 200, suffix: `?member=${memberId}&window=60` },
       '/console/defragment': { ...action, isSlow: true },
       '/console/move-leader': action,
+      '/console/promote': { ...action, status: 400 },
     },
     peer: {
       ...open([
@@ -93,6 +94,8 @@ export function routeRows(memberId: bigint): Record<PortName, Record<string, Rou
       '/members/console/ticket': { ...OPEN, status: 400 },
       '/members/console/defragment': { ...action, isSlow: true },
       '/members/console/move-leader': action,
+      '/members/console/promote': { ...action, status: 400 },
+      '/members/console/renewal': OPEN,
       '/leases': { ...OPEN, body: Uint8Array.of(8, Number(STORED.lease)) },
       '/leases/internal': { ...OPEN, body: encodeLeaseInternalRequest({ leaseTimeToLiveRequest }) },
       '/raft': { ...OPEN, status: 400, body: Uint8Array.of(255) },

@@ -146,6 +146,7 @@ export const LOGIN_CASES: Cases = {
     await page.gone('.editor');
 
     await page.click('button', 'Log out');
+    await page.read('.login');
     assert.equal(await page.evaluate('sessionStorage.length'), 0);
     await page.logIn('guest', PASSWORD);
     await page.read('.empty', 'Your roles have no read permission.');

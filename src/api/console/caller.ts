@@ -5,13 +5,12 @@ import { encodeBase64 } from '../../base/base64.js';
 import { fromLatin1, utf8 } from '../../base/bytes.js';
 import { Code, type EtcdError, isEtcdError } from '../../base/errors.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
-import { callLocally } from '../../rpc/grpc/local-call.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
 import { NO_SNIFF } from '../../rpc/http/plain-error.js';
 import type { PermissionMessage, SessionMessage } from '../../wire/console-messages.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { httpStatusOf } from '../gateway/client.js';
-import { metadataOf, type UserPorts, type UserRequest } from '../grpc/user-request.js';
+import type { UserPorts, UserRequest } from '../grpc/user-request.js';
 import type { ConsoleServer } from '../server-views.js';
 
 export interface ConsolePorts extends UserPorts {
@@ -56,23 +55,6 @@ export function authorize(
     if (isEtcdError(caller)) sendStatus(request, caller);
     else run(caller);
   });
-}
-
-/** Calls a Maintenance method of this member, which authorizes and audits it as usual. */
-export function callMaintenance(
-  grpc: GrpcServer,
-  request: UserRequest,
-  { method, message }: { readonly method: string; readonly message: Uint8Array },
-): void {
-  const { exchange } = request;
-  const options = { peer: exchange.peer, authority: exchange.host, metadata: metadataOf(exchange) };
-  const call = callLocally(grpc, `/etcdserverpb.Maintenance/${method}`, options, {
-    onMessage: () => undefined,
-    onStatus: (status) => sendStatus(request, status),
-  });
-  request.onClose(() => call.cancel());
-  call.send(message);
-  call.halfClose();
 }
 
 /** From local state, because UserGet and RoleGet go through Raft. */

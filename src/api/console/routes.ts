@@ -1,22 +1,14 @@
 // The console's JSON routes, and their counterparts on the peer port.
-//
-// Defragment and MoveLeader act on the member that receives them. The browser may reach only one
-// member, so that member relays them with the caller's token, and the recipient authorizes again.
 
 import type { Identity } from '../../auth/identity.js';
-import { EMPTY_BYTES } from '../../base/bytes.js';
 import { Code, Errors, etcdError } from '../../base/errors.js';
-import { hex, type MemberId } from '../../base/units.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
 import type { HttpRoutes } from '../../rpc/http/http-routes.js';
 import { plainError } from '../../rpc/http/plain-error.js';
 import { askHash } from '../../server/maintenance/peer-hashes.js';
-import { encodeMoveLeaderRequest } from '../../wire/gen/etcdserverpb.js';
-import type { GrpcStatus } from '../../wire/grpc.js';
 import { UserRequest } from '../grpc/user-request.js';
 import {
   authorize,
-  callMaintenance,
   type ConsolePorts,
   respondJson,
   respondStatus,
@@ -26,41 +18,56 @@ import {
 } from './caller.js';
 import { sendChanges } from './changes.js';
 import { PEER_HISTORY_PATH, sendHistory, sendHistoryToPeer } from './history-route.js';
-import type { MetricHistory } from './metric-history.js';
-import {
-  jsonOf,
-  localStatus,
-  PEER_STATUS_PATH,
-  PeerReport,
-  recipientHeader,
-} from './peer-report.js';
+import { MEMBER_ACTIONS, MemberActions, peerPathOf } from './member-actions.js';
+import { MetricHistory } from './metric-history.js';
+import { localStatus, PEER_STATUS_PATH, PeerReport, recipientHeader } from './peer-report.js';
+import { PEER_TICKET_PATH, Relay, UNCONFIRMED } from './relay.js';
 import { reportWithoutTenants } from './tenant-redaction.js';
-import { PEER_TICKET_PATH, PEER_TRAFFIC_PATH, type TrafficRoute } from './traffic-route.js';
+import { PEER_RENEWAL_PATH, TokenRenewal } from './token-renewal.js';
+import { PEER_TRAFFIC_PATH, TrafficRoute } from './traffic-route.js';
 
-/** How long a member waits for a defragmentation that it has relayed. */
-const CONSOLE_RELAY_TIMEOUT_MS = 3_600_000;
+/** What the routes of both ports share. */
+interface Handlers {
+  readonly history: MetricHistory;
+  readonly relay: Relay;
+  readonly renewal: TokenRenewal;
+  readonly traffic: TrafficRoute;
+  readonly actions: MemberActions;
+}
+
 /** For a member to hash its whole database. */
 const CONSOLE_HASH_TIMEOUT_MS = 120_000;
-
-const ACTIONS = ['defragment', 'move-leader'] as const;
-type Action = (typeof ACTIONS)[number];
 
 const CROSS_SITE = etcdError(
   Code.permissionDenied,
   'the console refuses cross-site requests; a POST needs the header X-Etcd-Console',
 );
 const WRONG_RECIPIENT = etcdError(Code.failedPrecondition, 'the request is for another member');
-const NO_MEMBER = etcdError(Code.invalidArgument, 'the query must be member=ID, in decimal');
 const NO_HASH_QUERY = etcdError(
   Code.invalidArgument,
   'the query must be member=ID&revision=NUMBER, in decimal',
 );
 
 export function addConsoleRoutes(
+  { client, peer }: Record<'client' | 'peer', HttpRoutes>,
+  ports: ConsolePorts,
+): void {
+  const relay = new Relay(ports);
+  const handlers = {
+    history: new MetricHistory(ports.server),
+    relay,
+    renewal: new TokenRenewal(ports.server),
+    traffic: new TrafficRoute(ports, relay),
+    actions: new MemberActions(ports, relay),
+  };
+  addClientRoutes(client, ports, handlers);
+  addPeerRoutes(peer, ports, handlers);
+}
+
+function addClientRoutes(
   routes: HttpRoutes,
   ports: ConsolePorts,
-  history: MetricHistory,
-  traffic: TrafficRoute,
+  { history, renewal, traffic, actions }: Handlers,
 ): void {
   const { server } = ports;
   const report = new PeerReport(server, history);
@@ -76,32 +83,32 @@ export function addConsoleRoutes(
       if (isCrossSite(exchange)) sendStatus(request, CROSS_SITE);
       else authorize(request, need, (identity) => run(request, identity));
     });
-  add('GET', 'session', 'user', (request, identity) =>
+  add('GET', 'session', 'user', (request, identity) => {
+    renewal.spread(request.exchange);
     sendJson(request, {
       ...sessionOf(server, identity),
       ...(ports.isStarting?.() && { isStarting: true }),
-    }),
-  );
+    });
+  });
   add('GET', 'cluster', 'user', (request, identity) => {
     const isRoot = !ports.isStarting?.() && server.state.auth.rootRefusal(identity) === undefined;
     report.get((message) => sendJson(request, isRoot ? message : reportWithoutTenants(message)));
   });
   add('GET', 'history', 'user', (request) => sendHistory(server, history, request));
   add('POST', 'changes', 'user', (request) => sendChanges(ports, request));
-  add('GET', 'traffic', 'root', (request) => traffic.send(request));
+  add('GET', 'traffic', 'root', (request, identity) => traffic.send(request, identity));
   add('GET', 'hash', 'root', (request) => sendHash(ports, request));
-  for (const action of ACTIONS) {
-    add('POST', action, 'root', (request) =>
-      withMember(ports, request, (id) => relay(ports, request, action, id)),
+  for (const action of MEMBER_ACTIONS) {
+    add('POST', action.name, 'root', (request, identity) =>
+      actions.start(action, request, identity),
     );
   }
 }
 
-export function addConsolePeerRoutes(
+function addPeerRoutes(
   routes: HttpRoutes,
   ports: ConsolePorts,
-  history: MetricHistory,
-  traffic: TrafficRoute,
+  { history, relay, renewal, traffic, actions }: Handlers,
 ): void {
   const { server } = ports;
   const add = (method: string, path: string, run: (exchange: HttpExchange) => void): void =>
@@ -110,22 +117,27 @@ export function addConsolePeerRoutes(
       if (exchange.header(name) !== value) respondStatus(exchange, WRONG_RECIPIENT);
       else if (acceptMethod(exchange, method)) run(exchange);
     });
-  add('GET', PEER_STATUS_PATH, (exchange) => respondJson(exchange, localStatus(server)));
-  add('GET', PEER_HISTORY_PATH, (exchange) => sendHistoryToPeer(history, exchange));
-  add('GET', PEER_TICKET_PATH, (exchange) => traffic.redeem(exchange));
-  add('GET', PEER_TRAFFIC_PATH, (exchange) => {
-    const request = new UserRequest(ports, exchange, PEER_TRAFFIC_PATH);
-    authorize(request, 'root', () => traffic.sendToPeer(request));
-  });
-  for (const action of ACTIONS) {
-    const path = `/members/console/${action}`;
-    add('POST', path, (exchange) => {
+  const addRelayed = (
+    method: string,
+    path: string,
+    run: (request: UserRequest, isConfirmed: boolean) => void,
+  ): void =>
+    add(method, path, (exchange) => {
       const request = new UserRequest(ports, exchange, path);
-      authorize(request, 'root', () =>
-        withMember(ports, request, (id) => perform(ports, request, action, id)),
+      relay.confirm(request, (isConfirmed) =>
+        authorize(request, 'root', () => run(request, isConfirmed)),
       );
     });
-  }
+  add('GET', PEER_STATUS_PATH, (exchange) => respondJson(exchange, localStatus(server)));
+  add('GET', PEER_HISTORY_PATH, (exchange) => sendHistoryToPeer(history, exchange));
+  add('GET', PEER_TICKET_PATH, (exchange) => relay.redeem(exchange));
+  add('GET', PEER_RENEWAL_PATH, (exchange) => renewal.renew(exchange));
+  addRelayed('GET', PEER_TRAFFIC_PATH, (request, isConfirmed) => {
+    if (isConfirmed) traffic.sendToPeer(request);
+    else sendStatus(request, UNCONFIRMED);
+  });
+  for (const action of MEMBER_ACTIONS)
+    addRelayed('POST', peerPathOf(action), (request) => actions.perform(action, request));
 }
 
 function acceptMethod(exchange: HttpExchange, method: string): boolean {
@@ -138,18 +150,6 @@ function acceptMethod(exchange: HttpExchange, method: string): boolean {
 function isCrossSite(exchange: HttpExchange): boolean {
   if (/-site$/.test(exchange.header('sec-fetch-site') ?? '')) return true;
   return exchange.method === 'POST' && exchange.header('x-etcd-console') === undefined;
-}
-
-function withMember(
-  { server }: ConsolePorts,
-  request: UserRequest,
-  run: (id: MemberId) => void,
-): void {
-  const digits = /^member=(\d{1,20})$/.exec(request.exchange.query)?.[1];
-  if (digits !== undefined) request.memberId = BigInt(digits);
-  if (digits === undefined) sendStatus(request, NO_MEMBER);
-  else if (server.state.membership.member(BigInt(digits))) run(BigInt(digits));
-  else sendStatus(request, Errors.memberNotFound);
 }
 
 /** The peer port also serves the hashes of learners and Go etcd members. */
@@ -168,40 +168,4 @@ function sendHash({ server }: ConsolePorts, request: UserRequest): void {
     else sendStatus(request, { code: Code.unavailable, message: result });
   });
   request.onClose(() => pending.cancel());
-}
-
-function perform({ grpc }: ConsolePorts, request: UserRequest, action: Action, id: MemberId): void {
-  const call =
-    action === 'defragment'
-      ? { method: 'Defragment', message: EMPTY_BYTES }
-      : { method: 'MoveLeader', message: encodeMoveLeaderRequest({ targetId: id }) };
-  callMaintenance(grpc, request, call);
-}
-
-function relay(ports: ConsolePorts, request: UserRequest, action: Action, id: MemberId): void {
-  const { server } = ports;
-  const recipient = server.state.membership.member(action === 'defragment' ? id : server.lead);
-  if (recipient === undefined) sendStatus(request, Errors.noLeader);
-  else if (recipient.id === server.localId) perform(ports, request, action, id);
-  else {
-    const token = request.exchange.header('authorization');
-    const headers = [recipientHeader(server, recipient.id)];
-    if (token !== undefined) headers.push(['authorization', token]);
-    const relayed = {
-      url: recipient.peerUrls[0] ?? '',
-      method: 'POST' as const,
-      path: `/members/console/${action}?member=${id}`,
-      headers,
-      body: EMPTY_BYTES,
-      timeoutMs: CONSOLE_RELAY_TIMEOUT_MS,
-    };
-    const pending = server.askPeer(relayed, (response, reason) => {
-      const status = response && jsonOf<GrpcStatus>(response);
-      const code = response?.status === 404 ? Code.unimplemented : Code.unavailable;
-      const cause = reason ?? `HTTP status ${response?.status}`;
-      const message = `cannot relay ${action} to member ${hex(recipient.id)}: ${cause}`;
-      sendStatus(request, typeof status?.code === 'number' ? status : { code, message });
-    });
-    request.onClose(() => pending.cancel());
-  }
 }

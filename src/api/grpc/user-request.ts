@@ -4,6 +4,8 @@
 import { type Identity, NOBODY } from '../../auth/identity.js';
 import { Code, type EtcdError, Errors, isEtcdError } from '../../base/errors.js';
 import type { HttpExchange } from '../../rpc/http/http-exchange.js';
+import type { LocalCallOptions } from '../../rpc/grpc/local-call.js';
+import type { Peer } from '../../rpc/server-call.js';
 import type { GrpcStatus } from '../../wire/grpc.js';
 import { type AuditLog, isRejection } from './audit/audit-log.js';
 import { type Caller, identify, identityOf } from './callers.js';
@@ -24,7 +26,7 @@ export function metadataOf(exchange: Pick<HttpExchange, 'header'>): [string, str
   return token === undefined ? [mark] : [['authorization', token], mark];
 }
 
-export function callerOf({ peer }: HttpExchange, token: string | undefined): Caller {
+export function callerOf({ peer }: { readonly peer: Peer }, token: string | undefined): Caller {
   const metadata = new Map(metadataOf({ header: () => token }));
   return { peer, metadata: (name) => metadata.get(name) };
 }
@@ -51,6 +53,7 @@ export class UserRequest {
   memberId: bigint | undefined;
   private readonly ports: UserPorts;
   private readonly route: string;
+  private peer: Peer;
   private identity: Identity | undefined;
   private tenant: string | undefined;
   private isRecorded = false;
@@ -60,16 +63,35 @@ export class UserRequest {
     this.ports = ports;
     this.exchange = exchange;
     this.route = route;
+    this.peer = exchange.peer;
     exchange.onClose(() => {
       this.record({ code: Code.canceled, message: '' });
       this.cancel?.();
     });
   }
 
+  /** Another member has authenticated the caller. That replaces the token. */
+  actFor(caller: Identity): void {
+    const { server } = this.ports;
+    const { address, local, certificate, secure } = this.peer;
+    const identify = (): Identity | EtcdError => {
+      const { auth } = server.state;
+      if (auth.isSuperseded(caller)) return Errors.invalidAuthToken;
+      return { username: caller.username, authRevision: auth.revision };
+    };
+    this.peer = { address, certificate, secure, identify, ...(local && { local }) };
+  }
+
+  /** For a gRPC call in the caller's name. */
+  callOptions(): LocalCallOptions {
+    return { peer: this.peer, authority: this.exchange.host, metadata: metadataOf(this.exchange) };
+  }
+
   /** May call back before it returns. Does not call back if the client has gone. */
   authorize(need: 'user' | 'root', done: (result: Identity | EtcdError) => void): void {
     const { server } = this.ports;
-    identify(server, callerOf(this.exchange, this.exchange.header('authorization')), (identity) => {
+    const caller = callerOf({ peer: this.peer }, this.exchange.header('authorization'));
+    identify(server, caller, (identity) => {
       if (this.isRecorded) return;
       if (isEtcdError(identity)) done(identity);
       else if (identity === NOBODY && server.state.auth.isEnabled) done(Errors.userEmpty);

@@ -20,9 +20,7 @@ import { recoverySourceOf } from '../../cluster/restore-source.js';
 import { SOURCE_HEADER } from '../../server/origin/peer-report.js';
 import { REPAIR_PATH } from '../../server/repair/protocol.js';
 import { MeteredSocket } from '../console/metered-socket.js';
-import { MetricHistory } from '../console/metric-history.js';
-import { addConsolePeerRoutes, addConsoleRoutes } from '../console/routes.js';
-import { TrafficRoute } from '../console/traffic-route.js';
+import { addConsoleRoutes } from '../console/routes.js';
 import type { AuditLog } from '../grpc/audit/audit-log.js';
 import { identify } from '../grpc/callers.js';
 import { addV2 } from '../v2/v2-routes.js';
@@ -109,10 +107,7 @@ function addPages(
   routes.below(CONSOLE_PREFIX, (exchange) =>
     gateway.answerConsole(exchange, new MeteredSocket(ports.server.host.clock)),
   );
-  const history = new MetricHistory(ports.server);
-  const traffic = new TrafficRoute(ports);
-  addConsoleRoutes(routes, ports, history, traffic);
-  addConsolePeerRoutes(peer, ports, history, traffic);
+  addConsoleRoutes({ client: routes, peer }, ports);
 }
 
 /** What the other members may ask. */

@@ -52,10 +52,11 @@ export class Monitor {
     void this.poll();
   }
 
+  /** The reload leaves nothing of the user's in the page, its title or its address. */
   logOut(): void {
-    this.session = undefined;
-    this.requireLogin();
-    void this.poll();
+    this.store.gateway.setLogin(undefined);
+    history.replaceState(null, '', location.pathname);
+    location.reload();
   }
 
   /** Returns the text for a failed request, and shows the login form if that would help. */
@@ -89,8 +90,13 @@ export class Monitor {
   /** A failure shows in the first poll of the visible tab. */
   private renewToken(signal: AbortSignal): void {
     const { gateway } = this.store;
-    if (SIMPLE_TOKEN.test(gateway.login?.token ?? ''))
-      readSession(gateway, signal).catch(() => undefined);
+    if (!SIMPLE_TOKEN.test(gateway.login?.token ?? '')) return;
+    readSession(gateway, signal).catch(() => undefined);
+    // The serving member renews it only on etcd-ts members.
+    for (const { directUrl } of this.cluster?.members ?? []) {
+      if (directUrl)
+        gateway.callAt(directUrl, 'maintenance/status', {}, signal).catch(() => undefined);
+    }
   }
 
   private async read(signal: AbortSignal): Promise<void> {

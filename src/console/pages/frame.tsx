@@ -43,6 +43,7 @@ export function Header({ monitor, router, open, theme, toggleTheme }: HeaderProp
         verb: 'Log out',
         kind: 'destructive',
         run: async () => {
+          router.isDirty.current = false;
           monitor.logOut();
           return '';
         },

@@ -130,6 +130,8 @@ export interface Observation {
   readonly member?: string;
   /** The active alarm that it reports. */
   readonly alarm?: 'CORRUPT' | 'NOSPACE';
+  /** For NOSPACE: a scan has not shown that a compaction would free enough. */
+  readonly isFullOfKeys?: true;
   /** What to do, as a sentence that introduces `commands`. */
   readonly fix?: string;
   readonly commands?: readonly string[];

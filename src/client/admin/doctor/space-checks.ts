@@ -46,7 +46,7 @@ const TENANT_REFUSALS = {
   },
 } as const;
 
-type Advice = Pick<Observation, 'fix' | 'commands'>;
+type Advice = Pick<Observation, 'fix' | 'commands' | 'isFullOfKeys'>;
 
 /** Whether the advice depends on `usage`, which takes a scan of the database. */
 export function needsUsage(members: readonly MemberFacts[]): boolean {
@@ -67,7 +67,7 @@ export function noSpaceAlarm(facts: ClusterFacts): Observation[] {
   // A compaction would discard what a repair may need, and `alarm disarm` ends every alarm.
   if (consistencyOf(facts).conflicts.length > 0 || alarmedIds(members, 'CORRUPT').length > 0)
     return [{ ...alarm, fix: 'Repair the inconsistency, then run doctor again.' }];
-  const { fix, commands = [] } = remedy(facts, ids);
+  const { fix, commands = [], ...cause } = remedy(facts, ids);
   const unknown = members.filter(({ status }) => status === undefined);
   const caveat =
     unknown.length > 0
@@ -76,6 +76,7 @@ export function noSpaceAlarm(facts: ClusterFacts): Observation[] {
   return [
     {
       ...alarm,
+      ...cause,
       fix: `${caveat}${prevention(members)}${fix}`,
       commands: [...commands, disarmCommand(members)],
     },
@@ -183,7 +184,8 @@ function remedy(facts: ClusterFacts, alarmed: readonly string[]): Advice {
     const reason = isEnough
       ? ''
       : `Compaction is not known to free enough${facts.usage ? `: the current keys take ${sizeText(facts.usage.liveBytes)}` : ''}. `;
-    return { fix: `${reason}${fix}`, commands };
+    const isFullOfKeys = !isEnough && facts.usage !== undefined;
+    return { fix: `${reason}${fix}`, commands, ...(isFullOfKeys && { isFullOfKeys }) };
   }
   return {
     fix: `Old revisions fill the database. Discard them, unless you prefer to raise --quota-backend-bytes. ${shrinkText(up)}`,

@@ -1,45 +1,16 @@
 // The dialogs for maintenance and membership changes.
 
-import { shellWord } from '../../../base/operator-advice.js';
-import { type Cluster, hexOf, type Member, type MemberMessage } from '../../data/cluster.js';
-import { explain, type Gateway, isUnsupported, needsLogin } from '../../data/gateway.js';
+import { type Cluster, hexOf, type Member } from '../../data/cluster.js';
+import { explain, type Gateway } from '../../data/gateway.js';
+import { actOnMember } from '../../data/member-actions.js';
 import { readSnapshot } from '../../data/transfer.js';
 import { countOf, countText, sizeText } from '../../format/quantities.js';
 import type { Dialog } from '../../ui/context.js';
 import { Field } from '../../ui/controls.js';
-import { Command, download } from '../../ui/copy.js';
+import { download } from '../../ui/copy.js';
 
-const GATEWAY_ROUTES = {
-  defragment: 'maintenance/defragment',
-  'move-leader': 'maintenance/transfer-leadership',
-};
-
-/** Goes through the serving member, or directly to a recipient that it cannot relay to. */
-async function relay(
-  gateway: Gateway,
-  cluster: Cluster,
-  action: keyof typeof GATEWAY_ROUTES,
-  member: Member,
-  signal: AbortSignal,
-): Promise<void> {
-  const recipient = action === 'defragment' ? member : cluster.leader;
-  try {
-    await gateway.fetch(`${action}?member=${member.id}`, signal, 'POST');
-  } catch (error) {
-    const isLocal = recipient === cluster.local;
-    // A member forgets simple tokens when it restarts.
-    if (needsLogin(error) && !isLocal)
-      throw new Error(`${recipient?.label} rejected your token. Log out and log in again.`);
-    if (!isUnsupported(error)) throw error;
-    if (!isLocal && recipient?.directUrl === undefined) {
-      throw new Error(
-        `${recipient?.label} has no console, and this browser cannot reach it. Use etcdctl.`,
-      );
-    }
-    const request = action === 'defragment' ? {} : { targetID: member.id };
-    await gateway.callAt(recipient?.directUrl, GATEWAY_ROUTES[action], request, signal);
-  }
-}
+/** Raft gives up after an election timeout, but the request would wait forever. */
+const MOVE_LEADER_SECONDS = 8;
 
 export function compact(gateway: Gateway, cluster: Cluster): Dialog {
   return {
@@ -88,7 +59,7 @@ export function defragment(gateway: Gateway, cluster: Cluster, members: readonly
     run: async (_form, { signal, report }) => {
       for (const member of ordered) {
         report(`Defragmenting ${member.label}…`);
-        await relay(gateway, cluster, 'defragment', member, signal).catch((error) => {
+        await actOnMember(gateway, cluster, 'defragment', member, signal).catch((error) => {
           throw new Error(`Stopped at ${member.label}: ${explain(error)}`);
         });
       }
@@ -136,7 +107,19 @@ export function moveLeader(gateway: Gateway, cluster: Cluster, member: Member): 
     body: `${cluster.leader?.label} becomes a follower. Requests wait briefly during the transfer.`,
     verb: 'Move leader',
     run: async (_form, { signal }) => {
-      await relay(gateway, cluster, 'move-leader', member, signal);
+      const move = new AbortController();
+      const timer = setTimeout(() => move.abort(), 1000 * MOVE_LEADER_SECONDS);
+      signal.onabort = () => move.abort();
+      try {
+        await actOnMember(gateway, cluster, 'move-leader', member, move.signal);
+      } catch (error) {
+        if (!move.signal.aborted) throw error;
+        throw new Error(
+          `${member.label} has not become the leader within ${MOVE_LEADER_SECONDS} s. Check that it and the leader respond, and that it does not lag.`,
+        );
+      } finally {
+        clearTimeout(timer);
+      }
       return `Moved the leadership to ${member.label}.`;
     },
   };
@@ -152,7 +135,7 @@ export function promote(gateway: Gateway, cluster: Cluster, member: Member): Dia
     body: `${quorumText(cluster.voters + 1, cluster.reachableVoters + 1)} A voter cannot become a learner again.`,
     verb: 'Promote',
     run: async (_form, { signal }) => {
-      await gateway.call('cluster/member/promote', { ID: member.id }, signal);
+      await actOnMember(gateway, cluster, 'promote', member, signal);
       return `Promoted ${member.label}.`;
     },
   };
@@ -193,69 +176,6 @@ export function removeMember(gateway: Gateway, cluster: Cluster, member: Member)
     run: async (_form, { signal }) => {
       await gateway.call('cluster/member/remove', { ID: member.id }, signal);
       return `Removed ${member.label}.`;
-    },
-  };
-}
-
-export function addMember(gateway: Gateway): Dialog {
-  return {
-    title: 'Add a member',
-    body: (
-      <>
-        <p>
-          The member joins as a learner, so a wrong URL cannot cause quorum loss. Promote it once it
-          has caught up.
-        </p>
-        <Field
-          label="Name"
-          name="name"
-          pattern="[^,=]+"
-          title="A name without commas or equals signs"
-          required
-        />
-        <Field
-          label="Peer URLs"
-          name="urls"
-          placeholder="https://10.0.0.4:2380"
-          hint="Separate several URLs with commas."
-          required
-        />
-      </>
-    ),
-    verb: 'Add member',
-    run: async (form, { signal }) => {
-      const name = form.text('name');
-      const peerURLs = form
-        .text('urls')
-        .split(',')
-        .map((url) => url.trim());
-      const added = await gateway.call<{ member: MemberMessage; members: MemberMessage[] }>(
-        'cluster/member/add',
-        { peerURLs, isLearner: true },
-        signal,
-      );
-      const initialCluster = added.members.flatMap((member) => {
-        const label = member.ID === added.member.ID ? name : (member.name ?? hexOf(member.ID));
-        return (member.peerURLs ?? []).map((url) => `${label}=${url}`);
-      });
-      const command = [
-        `etcd --name ${shellWord(name)}`,
-        `--initial-advertise-peer-urls ${shellWord(peerURLs.join())}`,
-        `--initial-cluster ${shellWord(initialCluster.join())}`,
-        '--initial-cluster-state existing',
-      ];
-      return {
-        title: `Added member ${hexOf(added.member.ID)}`,
-        isWide: true,
-        body: (
-          <>
-            <p>
-              Start it with an empty data directory, its listen and client URLs, and these flags:
-            </p>
-            <Command text={command.join(' \\\n  ')} />
-          </>
-        ),
-      };
     },
   };
 }

@@ -12,15 +12,8 @@ import { lagOf, metricsOf } from '../../data/findings.js';
 import { countOf, countText, sizeText } from '../../format/quantities.js';
 import { useApp } from '../../ui/context.js';
 import { Action, Badge, Bar, Card, Page, Table } from '../../ui/controls.js';
-import {
-  addMember,
-  compact,
-  defragment,
-  moveLeader,
-  promote,
-  removeMember,
-  saveSnapshot,
-} from './actions.js';
+import { compact, defragment, moveLeader, promote, removeMember, saveSnapshot } from './actions.js';
+import { addMember, startCommand } from './add-member.js';
 import { contactText, Incidents } from './incidents.js';
 
 interface MemberProps {
@@ -37,7 +30,7 @@ export function ClusterPage(): VNode {
       <Action dialog={() => saveSnapshot(gateway, cluster)}>Download snapshot</Action>
       {cluster.leader && <Action dialog={() => compact(gateway, cluster)}>Compact</Action>}
       {cluster.leader && (
-        <Action class="main" dialog={() => addMember(gateway)}>
+        <Action class="main" dialog={() => addMember(gateway, cluster)}>
           Add member
         </Action>
       )}
@@ -166,6 +159,9 @@ function MemberRow({ cluster, member }: MemberProps): VNode {
       )}
       {session.isRoot && (
         <td class="row-actions">
+          {!member.name && (
+            <Action dialog={() => startCommand(cluster, member)}>Start command</Action>
+          )}
           {leader && isReachable && isLearner && !status?.isReadReplica && (
             <Action dialog={() => promote(gateway, cluster, member)}>Promote</Action>
           )}

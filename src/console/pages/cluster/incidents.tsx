@@ -2,12 +2,14 @@
 
 import type { VNode } from 'preact';
 import { QUORUM_LOSS_SECTION, RECOVERY_PAGE } from '../../../base/operator-advice.js';
+import type { Finding } from '../../../client/admin/doctor/facts.js';
 import { type Cluster, divergenceOf, hexOf, type Member } from '../../data/cluster.js';
 import { countOf, durationText } from '../../format/quantities.js';
 import { Cited } from '../../ui/cited.js';
 import { useApp } from '../../ui/context.js';
 import { Action } from '../../ui/controls.js';
 import { compact, defragment, disarm, removeMember, saveSnapshot } from './actions.js';
+import { startCommand } from './add-member.js';
 import { Advice } from './advice.js';
 
 const ALARM_TITLES: Readonly<Record<string, (names: string) => string>> = {
@@ -137,10 +139,39 @@ function MissingMember({ cluster, member }: { cluster: Cluster; member: Member }
       </p>
       {session.isRoot && (
         <div class="actions">
+          {!member.name && (
+            <Action dialog={() => startCommand(cluster, member)}>Start command</Action>
+          )}
           <Action dialog={() => removeMember(gateway, cluster, member)}>Remove member</Action>
         </div>
       )}
     </section>
+  );
+}
+
+function FullOfKeys({ finding }: { finding: Finding }): VNode {
+  return (
+    <>
+      <p>
+        <b>Current keys fill the database.</b> Puts are rejected, but deletes work.
+      </p>
+      <ol>
+        <li>
+          See what takes the space on <a href="#space">Space</a>.
+        </li>
+        <li>
+          Delete what you no longer need on <a href="#keys">Keys</a>.
+        </li>
+        <li>
+          Compact on <a href="#cluster">Cluster</a>. If that frees enough, this notice offers to
+          defragment and to disarm the alarm.
+        </li>
+      </ol>
+      <details>
+        <summary>To keep all keys, raise the quota</summary>
+        <Advice finding={finding} />
+      </details>
+    </>
   );
 }
 
@@ -161,8 +192,12 @@ function Alarm({ cluster, kind }: { cluster: Cluster; kind: string }): VNode {
   return (
     <section class="incident alarm bad">
       <h3>{ALARM_TITLES[kind]?.(names) ?? `Alarm ${kind} on ${names}`}</h3>
-      {finding && <Advice finding={finding} />}
-      {session.isRoot && leader && (
+      {finding?.isFullOfKeys ? (
+        <FullOfKeys finding={finding} />
+      ) : (
+        finding && <Advice finding={finding} />
+      )}
+      {session.isRoot && leader && !finding?.isFullOfKeys && (
         <div class="actions">
           {advises('compaction') && (
             <Action dialog={() => compact(gateway, cluster)}>Compact</Action>
