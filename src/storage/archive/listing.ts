@@ -47,7 +47,10 @@ export function listTimelines(store: ObjectStore, done: StoreDone<Timeline[]>): 
   listPages(store, TIMELINES, '', collect, (error) => done(error ?? parseTimelines(objects)));
 }
 
-/** Visits the segments that end at `fromIndex` or later, in the order of their ends. */
+/**
+ * Visits the segments that end at `fromIndex` or later, in the order of their ends. The listing starts
+ * one index earlier, because some stores sort a name before its own beginning, and would skip the first.
+ */
 export function listSegments(
   store: ObjectStore,
   id: string,
@@ -55,8 +58,10 @@ export function listSegments(
   visit: Visitor<Segment>,
   done: StoreDone,
 ): void {
-  const parse: Visitor<StoredObject> = (page, next) => visit(parseSegments(page), next);
-  listPages(store, segmentsPrefix(id), segmentsFrom(id, fromIndex), parse, done);
+  const isWanted = ({ index }: Segment): boolean => index >= fromIndex;
+  const parse: Visitor<StoredObject> = (page, next) =>
+    visit(parseSegments(page).filter(isWanted), next);
+  listPages(store, segmentsPrefix(id), segmentsFrom(id, Math.max(0, fromIndex - 1)), parse, done);
 }
 
 /** The last archived entry, given the timeline's last segment if it has one. */

@@ -154,7 +154,7 @@ export function segmentsPrefix(id: string): string {
   return `changes/${id}/`;
 }
 
-/** Sorts just before the segments that end at `index`. The two levels keep directories small. */
+/** How the names of the segments that end at `index` begin. The two levels keep directories small. */
 export function segmentsFrom(id: string, index: number): string {
   const digits = padded(index);
   return `${segmentsPrefix(id)}${digits.slice(0, 8)}/${digits.slice(8, 12)}/${digits}`;
