@@ -12,7 +12,7 @@ import {
 } from '../storage/archive/ancestry-file.js';
 import type { Link, Timeline } from '../storage/archive/names.js';
 import type { ChangeBuffer, Recognition } from './change-buffer.js';
-import type { BackedUpMember } from './target.js';
+import type { BackedUpMember, BackupTarget } from './target.js';
 
 /** A survey follows every few uploads, and every failed one. */
 const UPLOADS_MAX = 64;
@@ -23,17 +23,22 @@ export class Ancestry {
   private readonly buffer: ChangeBuffer;
   private readonly memberDir: string;
   private readonly found: Map<string, string>;
+  private readonly url: string;
+  /** Only for the timelines of other archives than the one at `url`. */
+  private readonly otherUrls: Map<string, string>;
   private uploaded: readonly string[];
   /** `outdated`: the record has changed since the write in flight began. */
   private file: 'saved' | 'saving' | 'outdated' | 'closed' = 'saved';
   private hasWarned = false;
 
-  constructor(member: BackedUpMember, buffer: ChangeBuffer) {
+  constructor(member: BackedUpMember, { buffer, options }: BackupTarget) {
     this.member = member;
     this.buffer = buffer;
     this.memberDir = `${member.options.dataDir}/member`;
-    const { found, uploaded, source } = readAncestry(member.host.disk, this.memberDir);
+    const { found, urls = {}, uploaded, source } = readAncestry(member.host.disk, this.memberDir);
     this.found = new Map(Object.entries(found));
+    this.url = options.url;
+    this.otherUrls = new Map(Object.entries(urls).filter(([, url]) => url !== options.url));
     this.uploaded = uploaded;
     this.source = source;
   }
@@ -86,13 +91,17 @@ export class Ancestry {
   /**
    * Forgets the timelines that are gone. Returns one that has not expired: retention always leaves a
    * later one, or the one that the member continues.
+   *
+   * A timeline of an earlier --backup-url is not gone. Its proof stays, for a return to that URL.
    */
   takeLost(timelines: readonly Timeline[]): string | undefined {
     const listed = timelines.map(({ id }) => id);
-    const gone = [...this.found.keys()].filter((id) => !listed.includes(id));
+    const moved = listed.filter((id) => this.otherUrls.delete(id));
+    const expected = [...this.found.keys()].filter((id) => !this.otherUrls.has(id));
+    const gone = expected.filter((id) => !listed.includes(id));
     const isContinued = listed.some((id) => this.found.has(id));
     for (const id of gone) this.found.delete(id);
-    if (gone.length > 0) this.save();
+    if (gone.length > 0 || moved.length > 0) this.save();
     const newest = timelines.at(-1)?.number ?? 0;
     return isContinued ? undefined : gone.find((id) => Number(id.split('-')[1]) >= newest);
   }
@@ -102,7 +111,9 @@ export class Ancestry {
     if (this.file === 'saving') this.file = 'outdated';
     if (this.file !== 'saved') return;
     const { uploaded, source } = this;
-    const record = { found: Object.fromEntries(this.found), uploaded, source };
+    const found = Object.fromEntries(this.found);
+    const urls = Object.keys(found).map((id) => [id, this.otherUrls.get(id) ?? this.url]);
+    const record = { found, urls: Object.fromEntries(urls), uploaded, source };
     this.file = 'saving';
     // After a crash and --force-new-cluster, an entry that the WAL lacked is not this member's history.
     this.member.whenLogged(() => {

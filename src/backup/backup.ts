@@ -75,7 +75,7 @@ export class Backup {
       this.surveys.onActivity(this.nowMs);
       this.report(error);
     };
-    const ancestry = new Ancestry(member, target.buffer);
+    const ancestry = new Ancestry(member, target);
     this.member = member;
     this.target = target;
     this.ancestry = ancestry;

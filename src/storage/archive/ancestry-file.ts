@@ -13,6 +13,8 @@ const FILE_BYTES_MAX = 1_048_576;
 export interface AncestryRecord {
   /** For each timeline, the last entry of its own log that the member has found there, as INDEX-MARK. */
   readonly found: Readonly<Record<string, string>>;
+  /** The --backup-url at which it last saw each of these timelines. Release 1.1.0 recorded none. */
+  readonly urls?: Readonly<Record<string, string>>;
   /** The entries at which the member's latest uploads end. */
   readonly uploaded: readonly string[];
   /** For a restored member: where the history that it was restored from ended at that time. */
@@ -41,7 +43,7 @@ function readSmallFile(disk: Disk, path: string): string {
 /** A damaged file counts as a missing one. */
 export function readAncestry(disk: Disk, memberDir: string): AncestryRecord {
   try {
-    const { verified, found, uploaded, source } = JSON.parse(
+    const { verified, found, urls, uploaded, source } = JSON.parse(
       readSmallFile(disk, `${memberDir}/${ANCESTRY_FILE}`),
     );
     const isSource = typeof source?.timelineId === 'string' && source.tip?.index > 0;
@@ -49,6 +51,7 @@ export function readAncestry(disk: Disk, memberDir: string): AncestryRecord {
     const known = Object.fromEntries(Object.keys({ ...verified }).map((id) => [id, '']));
     return {
       found: { ...known, ...found },
+      urls: { ...urls },
       uploaded: Array.isArray(uploaded) ? uploaded : [],
       source: isSource ? source : undefined,
     };

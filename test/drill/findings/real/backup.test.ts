@@ -143,6 +143,32 @@ describe('advice about the backup', {
   );
 
   withBackup(
+    'a new --backup-url begins a new archive, and loses nothing',
+    async (cluster, { url, archive, last }) => {
+      const [member] = cluster.hosts;
+      const moveTo = async (next: string, whileStopped = () => {}) => {
+        await cluster.run(stop(member));
+        whileStopped();
+        await cluster.start([member], () => ({ 'backup-url': next }));
+        await untilArchived(next, await cluster.put('moved', 'v'));
+      };
+      const assertQuiet = async () => {
+        await cluster.finds(/ok backup: .* up to revision/);
+        const findings = JSON.stringify(await cluster.doctor());
+        assert.doesNotMatch(findings, /backup lost|does not continue/);
+        assert.doesNotMatch(member.run.process.stderr, /disappeared|does not continue/);
+      };
+      await moveTo(`${url}-new`);
+      await assertQuiet();
+      assert.match(await etcdutlBackup('verify', url), at(/to revision # /, last));
+      await moveTo(url);
+      await assertQuiet();
+      await moveTo(`${url}-new`, () => rmSync(`${archive}-new`, { recursive: true }));
+      await cluster.finds(/warning backup: The backup lost its whole timeline/);
+    },
+  );
+
+  withBackup(
     'the loss of the whole archive is reported',
     async (cluster, { archive, last, restore }) => {
       rmSync(archive, { recursive: true });
