@@ -64,3 +64,12 @@ groups:
           summary: The base snapshots of the etcd backup cannot be verified or expired.
           description: The archive grows. Search the uploader's log for "backup failed".
           runbook: docs/operating/BACKUP.md#retention
+      - alert: EtcdBackupTokenExpiring
+        expr: time() > (etcd_backup_token_renewal_due_timestamp_seconds > 0)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The SAS token with which etcd member {{ $labels.instance }} backs up is due for renewal.
+          description: Replace AZURE_STORAGE_SAS_TOKEN and restart the member. "etcdctl doctor" prints when it expires.
+          runbook: docs/operating/BACKUP.md#azure-blob-storage

@@ -6,6 +6,7 @@ import type { Restorable } from './archive-check.js';
 import type { HeldTimeline } from './other-timelines.js';
 import type { BackedUpMember, BackupTarget } from './target.js';
 import type { Position } from './timeline-writer.js';
+import { TokenExpiry } from './token-expiry.js';
 
 const WARNING_INTERVAL_MS = 30_000;
 
@@ -25,6 +26,7 @@ export class BackupHealth {
   private readonly member: BackedUpMember;
   private readonly target: BackupTarget;
   private readonly metrics: BackupMetrics;
+  private readonly token: TokenExpiry | undefined;
   private damagedSinceMs: number | undefined;
   /** Monotonic. */
   private behindSinceMs: number | undefined;
@@ -36,6 +38,8 @@ export class BackupHealth {
     this.member = member;
     this.target = target;
     this.metrics = metrics;
+    const { tokenValidity } = target.store;
+    this.token = tokenValidity && new TokenExpiry(tokenValidity, member.log, metrics);
   }
 
   update(status: BackupStatus): void {
@@ -59,6 +63,7 @@ export class BackupHealth {
     metrics.restorableIndex.value = point?.index ?? 0;
     metrics.verified.value = Number(restorable?.isVerified ?? false);
     this.updateSeries(restorable?.timelineId, status.held);
+    this.token?.check(nowMs);
   }
 
   /** The changes since that time are still missing. */

@@ -35,7 +35,15 @@ export interface Upload {
   abort(): void;
 }
 
+/** Wall-clock times. The start is 0 if it is unknown. */
+export interface Validity {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
 export interface ObjectStore {
+  /** Of a SAS token, which only the operator can renew. */
+  readonly tokenValidity?: Validity | undefined;
   /** The next objects in name order. `prefix` ends with a slash. */
   list(prefix: string, after: string, done: StoreDone<ObjectPage>): void;
   read(name: string, offset: number, length: number, done: StoreDone<Uint8Array>): void;

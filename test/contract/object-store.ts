@@ -206,8 +206,8 @@ export function objectStoreContract(
       assert.ok(bytes.equals(await archive.read('o/a', 0, MIB)));
       assert.equal(target.network?.pendingFaults(), 0);
       target.inject('cut');
-      const listed = await archive.names('o/').catch(({ kind }) => kind);
-      if (listed !== 'other') assert.deepEqual(listed, ['o/a']);
+      assert.deepEqual(await archive.names('o/'), ['o/a']);
+      assert.equal(target.network?.pendingFaults(), 0);
     });
   });
 }

@@ -14,7 +14,9 @@ type ScalarName =
   | 'restorableRevision'
   | 'restorableIndex'
   | 'restorableTime'
-  | 'verified';
+  | 'verified'
+  | 'tokenExpiry'
+  | 'tokenRenewalDue';
 
 export type BackupMetrics = Readonly<
   Record<ScalarName, Scalar> & Record<'restorableInfo' | 'held' | 'lastLoss', Family<Scalar>>
@@ -65,6 +67,14 @@ export function backupMetrics({ diagnostic: registry }: Registry): BackupMetrics
     verified: registry.gauge(
       'etcd_backup_restorable_verified',
       'Whether this member has read the objects of that point, and its base snapshot is verified.',
+    ),
+    tokenExpiry: registry.gauge(
+      'etcd_backup_token_expiry_timestamp_seconds',
+      "When this member's SAS token expires; 0 without a token that states it.",
+    ),
+    tokenRenewalDue: registry.gauge(
+      'etcd_backup_token_renewal_due_timestamp_seconds',
+      'When the member starts to warn that its SAS token expires; 0 if never.',
     ),
     restorableInfo: registry.gauges(
       'etcd_backup_restorable_info',

@@ -6,6 +6,7 @@ import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,6 +32,7 @@ import { startIdentityMock, TENANT } from './entra-mock.js';
 const AZURITE = findAzurite();
 const skip = AZURITE === undefined ? 'Azurite is not installed' : enterLoopbackNetwork();
 const CLIENT_ID = '22222222-2222-2222-2222-222222222222';
+const DAY_MS = 86_400_000;
 const WITH_KEY = { AZURE_STORAGE_KEY: `${AZURE_KEY}\n` };
 
 async function run(program, args, variables = {}) {
@@ -63,6 +65,28 @@ describe('Azure Blob Storage', { skip }, () => {
     await azurite?.stop();
     rmSync(folder, { recursive: true, force: true });
   });
+
+  /** The times count from now. */
+  async function sasUrl(permissions, startMs, endMs): Promise<URL> {
+    const [startsOn, expiresOn] = [startMs, endMs].map((ms) => new Date(Date.now() + ms));
+    const options = {
+      permissions: ContainerSASPermissions.parse(permissions),
+      startsOn,
+      expiresOn,
+    };
+    return new URL(await azurite.container.generateSasUrl(options));
+  }
+
+  /** A server that returns these responses in order, and then repeats the last. */
+  async function scriptedUrl(t, responses): Promise<string> {
+    const server = createHttpServer((_, response) => {
+      const [status, body] = responses.length > 1 ? responses.shift() : responses[0];
+      response.writeHead(status, { 'content-type': 'application/xml' }).end(body);
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    return `azblob://backups?account=account&endpoint=http://127.0.0.1:${server.address().port}`;
+  }
 
   /** A member writes an archive, and etcdutl verifies it. */
   async function backUp(t, prefix, env) {
@@ -115,19 +139,83 @@ describe('Azure Blob Storage', { skip }, () => {
   });
 
   test('a SAS token, whose signature no error quotes', async (t) => {
-    const sasWith = async (permissions) => {
-      const expiresOn = new Date(Date.now() + 3_600_000);
-      const options = { permissions: ContainerSASPermissions.parse(permissions), expiresOn };
-      return {
-        AZURE_STORAGE_SAS_TOKEN: new URL(await azurite.container.generateSasUrl(options)).search,
-      };
-    };
+    const sasWith = async (permissions) => ({
+      AZURE_STORAGE_SAS_TOKEN: (await sasUrl(permissions, -DAY_MS, DAY_MS)).search,
+    });
     const url = await backUp(t, 'sas', await sasWith('rwdl'));
     assert.match(await run('etcdutl', ['backup', 'verify', url], await sasWith('rl')), /^verified/);
     await assert.rejects(list(url, await sasWith('r')), ({ stderr }) => {
       assert.match(stderr, /\(AuthorizationPermissionMismatch, HTTP 403\)/);
       return !stderr.includes('sig=');
     });
+  });
+
+  test('the expiry of a SAS token is announced, and then named as the cause', async (t) => {
+    const memberWith = async (prefix, startMs, endMs) => {
+      const env = { AZURE_STORAGE_SAS_TOKEN: (await sasUrl('rwdl', startMs, endMs)).search };
+      const member = await startServer(t, { flags: [`--backup-url=${urlOf(prefix)}`], env });
+      const doctor = () =>
+        run('etcdctl', ['doctor', `--endpoints=${member.clientUrl}`]).catch(({ stdout }) => stdout);
+      return { member, doctor, env };
+    };
+    const fresh = await memberWith('fresh', -DAY_MS, DAY_MS);
+    assert.match(await fresh.doctor(), /OK +backup/);
+    assert.doesNotMatch(fresh.member.logText, /SAS token/);
+
+    const due = await memberWith('due', -300 * DAY_MS, 20 * DAY_MS);
+    assert.match(await due.doctor(), /WARN\w* +backup.*SAS token .* expires at 2/);
+    assert.match(due.member.logText, /"warn".*SAS token .* expires soon/);
+
+    const { member, doctor, env } = await memberWith('expired', -DAY_MS, -60_000);
+    assert.match(await doctor(), /CRIT\w* +backup.*SAS token .* expired at 2/);
+    const cause = /the SAS token in AZURE_STORAGE_SAS_TOKEN expired at 2/;
+    await eventually(async () => assert.match(member.logText, cause), 300, 60_000);
+    assert.doesNotMatch(member.logText, /Authorization header|sig=/);
+    await assert.rejects(list(urlOf('fresh'), env), cause);
+    const early = { AZURE_STORAGE_SAS_TOKEN: (await sasUrl('rl', DAY_MS, 2 * DAY_MS)).search };
+    await assert.rejects(list(urlOf('fresh'), early), /SAS token .* is not valid before 2/);
+  });
+
+  test('a SAS token that was pasted wrongly is read, or named', async (t) => {
+    let sas: URL;
+    // Only a plus sign makes a decoded signature ambiguous.
+    for (let i = 1; !sas?.search.includes('%2B'); i++)
+      sas = await sasUrl('rl', -DAY_MS, i * DAY_MS);
+    const token = sas.search.slice(1);
+    const url = await backUp(t, 'pasted', WITH_KEY);
+    const listWith = (text) => list(url, { AZURE_STORAGE_SAS_TOKEN: text });
+    for (const text of [
+      sas.href,
+      `"${token}"\r\n`,
+      `BlobEndpoint=${azurite.endpoint};SharedAccessSignature=${token}`,
+      token.replaceAll('&', '&amp;'),
+      decodeURIComponent(token),
+      encodeURIComponent(token),
+    ])
+      assert.match(await listWith(text), /^timeline 1/, text);
+    await assert.rejects(listWith(token.split('&')[0]), /SAS_TOKEN has no signature.*quote/);
+    await assert.rejects(listWith(AZURE_KEY), /SAS_TOKEN has no signature.*AZURE_STORAGE_KEY/);
+    await assert.rejects(list(url, { AZURE_STORAGE_KEY: token }), /KEY is not an account key/);
+  });
+
+  test("an error has Azure's detail instead of its advice about a header", async (t) => {
+    for (const [detail, expected] of [
+      ['SAS identifier cannot be found', /: SAS identifier cannot be found \(Auth/],
+      ['Signature did not match. String to sign used was rl\n/blob', /did not match \(Auth/],
+      ["The MAC signature found in the HTTP request 'c2VjcmV0' is wrong. More", /request is wrong/],
+    ]) {
+      const fields = `<Code>AuthenticationFailed</Code><Message>Check the header.</Message><AuthenticationErrorDetail>${detail}</AuthenticationErrorDetail>`;
+      const url = await scriptedUrl(t, [[403, `<Error>${fields}</Error>`]]);
+      await assert.rejects(list(url, WITH_KEY), expected);
+    }
+  });
+
+  test('a listing that ends early in a complete response is repeated', async (t) => {
+    const whole = '<EnumerationResults ContainerName="backups"><Blobs/></EnumerationResults>';
+    const cut = [200, whole.slice(0, -10)];
+    await assert.rejects(list(await scriptedUrl(t, [cut]), WITH_KEY), /the response broke off/);
+    const url = await scriptedUrl(t, [cut, cut, [200, whole]]);
+    await assert.rejects(list(url, WITH_KEY), /no backup/);
   });
 
   test('a workload identity', async (t) => {
@@ -151,6 +239,7 @@ describe('Azure Blob Storage', { skip }, () => {
         'https://storage.azure.com/.default',
       ],
     );
+    await list(url, { ...env, AZURE_TOKEN_CREDENTIALS: 'ManagedIdentityCredential' });
     const closed = { ...env, AZURE_AUTHORITY_HOST: 'https://127.0.0.1:9/' };
     await assert.rejects(list(url, closed), /cannot get a token from Microsoft Entra ID: /);
     entra.isRefusing = true;
@@ -186,6 +275,27 @@ describe('Azure Blob Storage', { skip }, () => {
     );
     metadata.isRefusing = true;
     await assert.rejects(list(url, env), /Identity not found/);
+  });
+
+  test('a managed identity beside the variables of a workload identity has the timeouts', async (t) => {
+    let connections = 0;
+    const silent = createServer((socket) => {
+      connections++;
+      socket.on('error', () => undefined).resume();
+    });
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => silent.close());
+    const env = {
+      AZURE_TOKEN_CREDENTIALS: 'ManagedIdentityCredential',
+      AZURE_POD_IDENTITY_AUTHORITY_HOST: 'http://127.0.0.1:9',
+      AZURE_AUTHORITY_HOST: `https://127.0.0.1:${silent.address().port}/`,
+      AZURE_TENANT_ID: TENANT,
+      AZURE_CLIENT_ID: CLIENT_ID,
+      AZURE_FEDERATED_TOKEN_FILE: join(folder, 'pod-token'),
+    };
+    writeFileSync(env.AZURE_FEDERATED_TOKEN_FILE, 'service-account-token\n');
+    await startServer(t, { flags: [`--backup-url=${urlOf('pod')}`], env });
+    await eventually(async () => assert.ok(connections >= 2, 'it is repeated'), 300, 80_000);
   });
 
   test('a wrong key, container or port is named', async () => {

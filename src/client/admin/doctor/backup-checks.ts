@@ -1,6 +1,8 @@
 // The check of `diagnose` that concerns the continuous backup.
 
 import { shellWord } from '../../../base/operator-advice.js';
+import { jsonTime } from '../../../wire/http-text.js';
+import { expirySeverity } from './certificate-checks.js';
 import { servingVoters, urlsOf } from './commands.js';
 import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
 import { restoreAdvice } from './recovery-checks.js';
@@ -23,8 +25,9 @@ export function uploaderOf<Member extends Pick<MemberFacts, 'metrics'>>(
 export function backup({ members, nowMs }: ClusterFacts): Observation[] {
   if (!members.some(({ metrics }) => metrics)) return notChecked(NO_METRICS);
   const uploader = uploaderOf(members);
-  if (uploader === undefined) return upload(members, nowMs);
-  const problems = baseProblems(uploader);
+  const tokens = members.flatMap((one) => tokenExpiry(one, nowMs));
+  if (uploader === undefined) return [...tokens, ...upload(members, nowMs)];
+  const problems = [...tokens, ...baseProblems(uploader)];
   return [
     ...problems,
     ...upload(members, nowMs).filter(({ severity }) => severity !== 'ok' || problems.length === 0),
@@ -35,6 +38,24 @@ export function backup({ members, nowMs }: ClusterFacts): Observation[] {
 
 function read({ metrics }: MemberFacts, name: string): number | undefined {
   return metrics?.value(`etcd_backup_${name}`);
+}
+
+/** Every member counts, because any can become the uploader. */
+function tokenExpiry(member: MemberFacts, nowMs: number): Observation[] {
+  const [expiresMs, dueMs] = ['expiry', 'renewal_due'].map(
+    (name) => 1000 * (read(member, `token_${name}_timestamp_seconds`) ?? 0),
+  );
+  const severity = expirySeverity({ expiresMs, dueMs }, nowMs);
+  if (expiresMs === 0 || severity === 'ok') return [];
+  const when = `${expiresMs < nowMs ? 'expired' : 'expires'} at ${jsonTime(expiresMs * 1000)}`;
+  return [
+    {
+      severity,
+      member: member.id,
+      message: `${labelOf(member)} has a SAS token for the backup that ${when}.`,
+      fix: 'Put a new token in AZURE_STORAGE_SAS_TOKEN, and restart the members one at a time.',
+    },
+  ];
 }
 
 function baseProblems(uploader: MemberFacts): Observation[] {

@@ -5,35 +5,31 @@ import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import type { BlockBlobClient } from '@azure/storage-blob';
-import type { ObjectPage } from '../../object-store.js';
+import type { ObjectPage, Validity } from '../../object-store.js';
+import { wallMs } from '../real-timers.js';
 import { AzureClient } from './azure-client.js';
+import { type AzureError, diagnoseAzure } from './azure-errors.js';
 import { firstPageAfter } from './azure-listing.js';
+import type { AzureSecret } from './azure-secret.js';
 import type { AzureLocation } from './azure-url.js';
 import { type ObjectRequests, PartedUpload } from './parted-upload.js';
-import type { Diagnosis, DriverError, DriverUpload, StoreDriver } from './store-driver.js';
+import type { Diagnosis, DriverUpload, StoreDriver } from './store-driver.js';
 
 /** The SDK parses a page without a pause. Azure's default is 5,000. */
 const PAGE_BLOBS = 1000;
 const PARALLEL_DELETES = 16;
 const READ_ATTEMPTS = 3;
 
-/** By Azure's error code. Others with status 403 are about the key, the clock or the firewall. */
-const KINDS = new Map<string | undefined, Diagnosis['kind']>([
-  ['BlobNotFound', 'missing'],
-  ['AuthorizationPermissionMismatch', 'denied'],
-  ['AuthorizationResourceTypeMismatch', 'denied'],
-  ['BlobArchived', 'offline'],
-  ['BlobBeingRehydrated', 'offline'],
-]);
-
 export class AzureDriver implements StoreDriver {
   private readonly client: AzureClient;
   private readonly root: string;
+  private readonly token: Validity | undefined;
   private readonly closing = new AbortController();
   private readonly options = { abortSignal: this.closing.signal };
 
-  constructor(location: AzureLocation) {
-    this.client = new AzureClient(location, process.env);
+  constructor(location: AzureLocation, secret: AzureSecret | undefined) {
+    this.client = new AzureClient(location, secret, process.env);
+    this.token = secret?.kind === 'sas' ? secret.validity : undefined;
     this.root = location.prefix;
     setMaxListeners(0, this.closing.signal);
   }
@@ -77,11 +73,8 @@ export class AzureDriver implements StoreDriver {
     }
   }
 
-  diagnose({ message, code, statusCode }: DriverError & { statusCode?: number }): Diagnosis {
-    // Further lines have the request ID, or quote the signed request.
-    const text = message.split('\n')[0].trim() || code;
-    const status = statusCode ? ` (${code ? `${code}, ` : ''}HTTP ${statusCode})` : '';
-    return { cause: `${text ?? 'the request failed'}${status}`, kind: KINDS.get(code) ?? 'other' };
+  diagnose(error: AzureError): Diagnosis {
+    return diagnoseAzure(error, this.token, wallMs());
   }
 
   close(): void {

@@ -2,15 +2,16 @@
 
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import { BackupError, type Backups, type Cipher } from '../../object-store.js';
+import { BackupError, type Backups, type Cipher, type ObjectStore } from '../../object-store.js';
 import type { AzureDriver } from './azure-driver.js';
+import { readAzureSecret } from './azure-secret.js';
 import { parseAzureUrl } from './azure-url.js';
 import { brotliOn } from './brotli.js';
 import type { FileDriver } from './file-driver.js';
 import { readKeyFile } from './key-file.js';
 import type { S3Driver } from './s3-driver.js';
 import { parseS3Url } from './s3-url.js';
-import { type Enter, type StoreDriver, storeOf } from './store-driver.js';
+import { type Enter, storeOf } from './store-driver.js';
 import { ZlibThread } from './zlib-thread.js';
 
 const TAG_BYTES = 16;
@@ -40,16 +41,16 @@ export function createNodeBackups(enter: Enter = (run) => run()): Backups {
   return {
     cipher: nodeCipher,
     compressor: brotliOn((call, done) => thread.run(call, (result) => enter(() => done(result)))),
-    openStore: (url) => storeOf(url, driverLoader(url), enter),
+    openStore: (url) => openStore(url, enter),
     readKeys: readKeyFile,
   };
 }
 
-function driverLoader(text: string): () => Promise<StoreDriver> {
+function openStore(text: string, enter: Enter): ObjectStore {
   try {
-    if (/^file:\/\/\/./i.test(text)) return fileLoader(new URL(text));
-    if (/^s3:\/\/[^/?]/i.test(text)) return s3Loader(new URL(text));
-    if (/^azblob:\/\/[^/?]/i.test(text)) return azureLoader(new URL(text));
+    if (/^file:\/\/\/./i.test(text)) return storeOf(text, fileLoader(new URL(text)), enter);
+    if (/^s3:\/\/[^/?]/i.test(text)) return storeOf(text, s3Loader(new URL(text)), enter);
+    if (/^azblob:\/\/[^/?]/i.test(text)) return azureStore(text, enter);
     throw new Error(
       'expected file:///absolute/path, s3://bucket/prefix or azblob://container/prefix',
     );
@@ -76,10 +77,13 @@ function s3Loader(url: URL): () => Promise<S3Driver> {
   };
 }
 
-function azureLoader(url: URL): () => Promise<AzureDriver> {
-  const location = parseAzureUrl(url, process.env);
-  return async () => {
+function azureStore(url: string, enter: Enter): ObjectStore {
+  const location = parseAzureUrl(new URL(url), process.env);
+  const secret = readAzureSecret(process.env);
+  const load = async (): Promise<AzureDriver> => {
     const { AzureDriver } = await import('./azure-driver.js');
-    return new AzureDriver(location);
+    return new AzureDriver(location, secret);
   };
+  const tokenValidity = secret?.kind === 'sas' ? secret.validity : undefined;
+  return { ...storeOf(url, load, enter), tokenValidity };
 }

@@ -234,6 +234,10 @@ test('the alert rules fire on lag, an old base, a stale restorable point and an 
     { series: 'etcd_backup_lag_seconds{job="etcd"}', values: '1x10 60+60x10 0x900' },
     { series: 'etcd_backup_last_snapshot_timestamp_seconds{job="etcd"}', values: '1x900' },
     { series: 'etcd_backup_last_loss_timestamp_seconds{job="etcd"}', values: '_x300 18000x600' },
+    {
+      series: 'etcd_backup_token_renewal_due_timestamp_seconds{job="etcd"}',
+      values: '0x550 36000x100 0x300',
+    },
     { series: 'etcd_backup_active{job="etcd",instance="a"}', values: '1x900' },
     {
       series: 'etcd_backup_restorable_timestamp_seconds{job="etcd",instance="a"}',
@@ -256,6 +260,8 @@ test('the alert rules fire on lag, an old base, a stale restorable point and an 
     firing('310m', ['EtcdBackupLostData']),
     firing('410m', ['EtcdBackupSnapshotRejected']),
     firing('500m', ['EtcdBackupRetentionBlocked']),
+    firing('590m', []),
+    firing('620m', ['EtcdBackupTokenExpiring']),
     firing('14h', ['EtcdBackupSnapshotOld']),
   ];
   const rule_files = [join(ROOT, 'packaging', 'backup-alerts.yml')];
