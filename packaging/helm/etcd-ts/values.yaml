@@ -44,7 +44,8 @@ voters:
   antiAffinity: required
   # As in a pod's spec. A podAntiAffinity replaces the chart's, and so antiAffinity.
   affinity: {}
-  # As in a pod's spec. The default labelSelector selects the pods of this group.
+  # As in a pod's spec. The default labelSelector selects the pods of this group,
+  # and the default maxSkew is a third of count, rounded up. See docs/deploying/HELM.md#zones.
   topologySpreadConstraints: []
   nodeSelector: {}
   tolerations: []

@@ -43,7 +43,10 @@ spec:
   topologySpreadConstraints:
     {{- range . }}
     {{- /* Without a selector, a constraint counts no pod and so has no effect. */}}
-    - {{ include "etcd-ts.override" (list (dict "labelSelector" (dict "matchLabels" (fromYaml $selector))) .) }}
+    {{- $constraint := dict "labelSelector" (dict "matchLabels" (fromYaml $selector)) }}
+    {{- /* The share of one of three zones, rounded up. */}}
+    {{- $_ := set $constraint "maxSkew" (div (add $group.count 2) 3) }}
+    - {{ include "etcd-ts.override" (list $constraint .) }}
     {{- end }}
   {{- end }}
   {{- $affinity := $group.affinity | default dict }}

@@ -54,6 +54,35 @@ test('the scheduler spreads the voters over zones', { skip }, async (t) => {
   );
 });
 
+test('the documented values suit any number of voters', { skip }, async (t) => {
+  const api = await startControlPlane(t);
+  const nodesOf = (zone: string): string[] => [1, 2, 3, 4, 5].map((i) => `${zone}${i}`);
+  for (const node of [...nodesOf('a'), ...nodesOf('b'), 'c1']) await addNode(api, node);
+  const releases = { three: 3, five: 5, seven: 7 };
+  for (const [release, count] of Object.entries(releases))
+    await install(api, release, { ...DOCUMENTED, count });
+  await expectZones(api, 'three', 'a b c');
+  await expectZones(api, 'five', 'a a b b c');
+  await expectZones(api, 'seven', 'a a a b b b c');
+
+  await t.test('while a zone is down, a surviving voter restarts in its own zone', async () => {
+    const node = JSON.parse((await api.call('GET', '/api/v1/nodes/c1')).text);
+    node.spec.taints = [{ key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' }];
+    assert.equal((await api.call('PUT', '/api/v1/nodes/c1', node)).status, 200);
+    for (const release of Object.keys(releases)) await restartZones(api, release, ['c', 'a']);
+    await expectZones(api, 'three', 'a b unschedulable');
+    await expectZones(api, 'five', 'a a b b unschedulable');
+    await expectZones(api, 'seven', 'a a a b b b unschedulable');
+  });
+});
+
+test('the documented values give no zone a majority of five', { skip }, async (t) => {
+  const api = await startControlPlane(t);
+  for (const node of ['a1', 'a2', 'a3', 'b1', 'c1']) await addNode(api, node);
+  await install(api, 'five', { ...DOCUMENTED, count: 5 });
+  await expectZones(api, 'five', 'a a b c unschedulable');
+});
+
 async function startControlPlane(t): Promise<ApiServer> {
   const folder = temporaryFolder(t, 'kubernetes');
   const store = new MemberProcess({ binary: OUR_ETCD, dataDir: join(folder, 'store') });
@@ -98,11 +127,29 @@ async function install(api: ApiServer, release: string, voters: object): Promise
   return release;
 }
 
-async function expectZones(api: ApiServer, release: string, pattern: string): Promise<void> {
+async function podsOf(api: ApiServer, release: string) {
   const path = `/api/v1/pods?labelSelector=app.kubernetes.io/instance%3D${release}`;
+  return JSON.parse((await api.call('GET', path)).text).items;
+}
+
+/** Replaces the pods in these zones. A node selector ties each to its zone, as its volume would. */
+async function restartZones(api: ApiServer, release: string, zones: string[]): Promise<void> {
+  const pods = await podsOf(api, release);
+  for (const zone of zones) {
+    for (const { metadata, spec } of pods.filter((pod) => pod.spec.nodeName[0] === zone)) {
+      const { name, labels } = metadata;
+      await api.call('DELETE', `/api/v1/namespaces/default/pods/${name}?gracePeriodSeconds=0`);
+      await create(api, 'namespaces/default/pods', {
+        metadata: { name, labels },
+        spec: { ...spec, nodeName: undefined, nodeSelector: { [ZONE]: zone } },
+      });
+    }
+  }
+}
+
+async function expectZones(api: ApiServer, release: string, pattern: string): Promise<void> {
   await eventually(async () => {
-    const { items } = JSON.parse((await api.call('GET', path)).text);
-    const zones = items.map(
+    const zones = (await podsOf(api, release)).map(
       ({ spec, status }) => spec.nodeName?.[0] ?? status.conditions?.[0].reason.toLowerCase(),
     );
     assert.match(zones.sort().join(' '), new RegExp(`^${pattern}$`));
