@@ -1,4 +1,4 @@
-# Prometheus alert rules for stalled disks, the scrub, --auto-repair, --auto-reclaim and the space of tenants.
+# Prometheus alert rules for slow and stalled disks, the quota, the scrub, --auto-repair, --auto-reclaim and the space of tenants.
 groups:
   - name: etcd-disk
     rules:
@@ -47,3 +47,24 @@ groups:
           summary: The {{ $labels.part }} of etcd member {{ $labels.instance }} hangs or cannot keep up.
           description: Check its disk. The cluster may not survive the failure of another member.
           runbook: docs/operating/FAILOVER.md#a-hung-disk
+      - alert: EtcdSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The WAL syncs of etcd member {{ $labels.instance }} are slow.
+          description: Every write waits for them. Check its disk.
+          runbook: docs/operating/FAILOVER.md#a-slow-disk
+      # Only members with --auto-reclaim have the last metric. Their history may fill the quota.
+      - alert: EtcdNearQuota
+        expr: >-
+          etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.85
+          unless max without (reason) (etcd_server_reclaim_obstacle) == 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: The database of etcd member {{ $labels.instance }} is near its quota.
+          description: Run etcdctl doctor, then free space or raise the quota.
+          runbook: docs/reference/SPACE.md#compaction

@@ -36,72 +36,30 @@ spec:
   groups:
     - name: etcd-ts
       rules:
-        - alert: EtcdVoterDown
-          expr: (count(etcd_server_is_learner{{ $job }} == 0) or vector(0)) < {{ .Values.voters.count }}
-          for: 5m
-          labels: {severity: critical}
-          annotations:
-            summary: A voter of {{ .Release.Namespace }}/{{ include "etcd-ts.name" . }} is down. Run etcdctl doctor.
-            runbook: docs/deploying/HELM.md#a-pod-is-not-ready
-        - alert: EtcdNoLeader
-          expr: etcd_server_has_leader{{ $job }} == 0
-          for: 1m
-          labels: {severity: critical}
-          annotations:
-            summary: The member has no leader, so its writes and linearizable reads fail.
-            runbook: docs/deploying/HELM.md#recover-from-quorum-loss
-        - alert: EtcdFrequentElections
-          expr: increase(etcd_server_leader_changes_seen_total{{ $job }}[15m]) >= 4
-          for: 5m
-          labels: {severity: warning}
-          annotations:
-            summary: The leader changes often. Check disk and network latency.
-            runbook: docs/operating/FAILOVER.md#find-out-what-happened
-        - alert: EtcdSlowDisk
-          expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{{ $job }}[5m])) > 0.5
-          for: 10m
-          labels: {severity: warning}
-          annotations:
-            summary: WAL syncs are slow, and every write waits for them.
-            runbook: docs/operating/FAILOVER.md#a-slow-disk
-        - alert: EtcdNearQuota
-          {{- /* Only members with --auto-reclaim have the last metric. Their history may fill the quota. */}}
-          expr: >-
-            etcd_mvcc_db_total_size_in_bytes{{ $job }} / etcd_server_quota_backend_bytes{{ $job }} > 0.85
-            unless max without (reason) (etcd_server_reclaim_obstacle{{ $job }}) == 0
-          for: 10m
-          labels: {severity: critical}
-          annotations:
-            summary: The database is near its quota. Run etcdctl doctor, then free space or raise quotaMiB.
-            runbook: docs/reference/SPACE.md#compaction
-        {{- if .Values.replicas.count }}
-        - alert: EtcdReplicaUnavailable
-          expr: (count(etcd_server_read_replica_lag_seconds{{ $job }} < 5) or vector(0)) < {{ .Values.replicas.count }}
-          for: 5m
-          labels: {severity: warning}
-          annotations:
-            summary: A read replica of {{ .Release.Namespace }}/{{ include "etcd-ts.name" . }} is down or lagging.
-            runbook: docs/reference/READ_REPLICAS.md#lag-and-partitions
-        {{- end }}
         {{- /* The packaged rules, with a job selector on each metric. Only voters back up. */}}
-        {{- $selectors := dict "certificate" $job "disk" $job }}
+        {{- $release := printf "%s/%s" .Release.Namespace (include "etcd-ts.name" .) }}
+        {{- $selectors := dict "certificate" $job "disk" $job "member" $job }}
         {{- if .Values.backup.url }}
         {{- $_ := set $selectors "backup" (printf "{job=%q}" $name) }}
         {{- end }}
         {{- range $file, $selector := $selectors }}
         {{- range (printf "alerts/%s-alerts.yml" $file | $.Files.Get | fromYaml).groups }}
         {{- range .rules }}
+        {{- /* A pod that is missing or pending is not a target, so two rules count the healthy members instead. */}}
+        {{- if eq .alert "EtcdVoterDown" }}
+          {{- $_ := set . "expr" (printf "(count(etcd_server_is_learner == 0) or vector(0)) < %d" (int $.Values.voters.count)) }}
+          {{- $_ := set .annotations "summary" (printf "A voter of %s is down." $release) }}
+        {{- else if eq .alert "EtcdReplicaUnavailable" }}
+          {{- $_ := set . "expr" (printf "(count(etcd_server_read_replica_lag_seconds < 5) or vector(0)) < %d" (int $.Values.replicas.count)) }}
+          {{- $_ := set .annotations "summary" (printf "A read replica of %s is down or lagging." $release) }}
+        {{- else if eq .alert "EtcdBackupLagging" }}
+          {{- /* Users of the chart route this alert by another name. */}}
+          {{- $_ := set . "alert" "EtcdBackupBehind" }}
+          {{- $_ := set . "expr" (print .expr " or max by (job) (etcd_backup_active) == 0") }}
+          {{- $_ := set .annotations "summary" (printf "The backup of %s lacks recent writes." $release) }}
+        {{- end }}
         {{- $_ := set . "expr" (regexReplaceAll "etcd_\\w+" .expr (print "${0}" $selector) | replace "}{" ",") }}
-        {{- if eq .alert "EtcdBackupLagging" }}
-        {{- /* Users of the chart route this alert by another name. */}}
-        - alert: EtcdBackupBehind
-          expr: {{ .expr }} or max by (job) (etcd_backup_active{{ $selector }}) == 0
-          for: {{ .for }}
-          labels: {{ toJson .labels }}
-          annotations:
-            summary: The backup of {{ $.Release.Namespace }}/{{ include "etcd-ts.name" $ }} lacks recent writes. Check the log of the leader.
-            runbook: {{ .annotations.runbook }}
-        {{- else }}
+        {{- if or $.Values.replicas.count (ne .alert "EtcdReplicaUnavailable") }}
         {{- list . | toYaml | nindent 8 }}
         {{- end }}
         {{- end }}

@@ -522,7 +522,7 @@ test('the alert rules are valid and use documented metrics', withPromtool, async
   }
   const path = join(temporaryFolder(t, 'rules'), 'rules.yaml');
   writeFileSync(path, rules);
-  assert.match(execFileSync(PROMTOOL, ['check', 'rules', path]).toString(), /20 rules found/);
+  assert.match(execFileSync(PROMTOOL, ['check', 'rules', path]).toString(), /21 rules found/);
 });
 
 test('the chart has every packaged alert, limited to its own members', { skip }, async () => {
@@ -532,24 +532,35 @@ test('the chart has every packaged alert, limited to its own members', { skip },
   const selectors = { backup: 'job="etcd"', disk: 'job=~"etcd(/replicas)?"' };
   const files = readdirSync(join(ROOT, 'packaging')).filter((file) => file.endsWith('-alerts.yml'));
   selectors.certificate = selectors.disk;
+  selectors.member = selectors.disk;
+  const counting = { EtcdVoterDown: 3, EtcdReplicaUnavailable: 2 };
+  let packagedCount = 0;
   assert.equal(files.length, Object.keys(selectors).length);
   for (const file of files) {
     const selector = selectors[file.split('-')[0]];
     const { groups } = parse(readFileSync(join(ROOT, 'packaging', file), 'utf8'));
     for (const rule of groups.flatMap(({ rules }) => rules)) {
+      packagedCount++;
       rule.expr = rule.expr.replace(/etcd_\w+/g, `$&{${selector}}`).replaceAll('}{', ',');
       if (rule.alert === 'EtcdBackupLagging') {
         const { expr } = rendered.find(({ alert }) => alert === 'EtcdBackupBehind');
         assert.ok(expr.startsWith(`${rule.expr} or `), expr);
       } else {
         const found = rendered.find(({ alert }) => alert === rule.alert);
+        if (rule.alert in counting) {
+          assert.ok(found.expr.includes(`{${selector}}`), found.expr);
+          assert.ok(found.expr.endsWith(`or vector(0)) < ${counting[rule.alert]}`), found.expr);
+          rule.expr = found.expr;
+          rule.annotations.summary = found.annotations.summary;
+        }
         assert.deepEqual(found, rule, `${rule.alert} differs in the chart; run npm run gen`);
       }
     }
   }
+  assert.equal(rendered.length, packagedCount, 'the chart has a rule that the files lack');
   const withoutBackup = JSON.stringify(await rulesOf(['monitoring.enabled=true']));
   assert.match(withoutBackup, /EtcdScrubOverdue/);
-  assert.doesNotMatch(withoutBackup, /EtcdBackup/);
+  assert.doesNotMatch(withoutBackup, /EtcdBackup|EtcdReplica/);
 });
 
 test(
@@ -583,7 +594,8 @@ test(
     // The condition of etcdInsufficientMembers in etcd's contrib/mixin, with its default settings.
     const up = 'up{job=~".*etcd.*"}';
     const noQuorum = `sum without (instance) (${up} == bool 1) < (count without (instance) (${up}) + 1) / 2`;
-    const [voterDown] = specsOf(manifests, 'PrometheusRule')[0].groups[0].rules;
+    const [{ rules }] = specsOf(manifests, 'PrometheusRule')[0].groups;
+    const voterDown = rules.find(({ alert }) => alert === 'EtcdVoterDown');
     const counts = [
       [up, '0m', 5],
       [voterDown.expr, '0m', 0],
