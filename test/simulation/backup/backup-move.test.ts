@@ -26,6 +26,8 @@ function alarmsOf(cluster): string[] {
 scenarioIn('uncompressed', 'a move to an empty URL and back raises no alarm', async (cluster) => {
   await cluster.begin(1);
   await cluster.write('old', 5);
+  // The proof of a timeline's end comes from a survey.
+  await cluster.sleep(30_000);
   const alarms = alarmsOf(cluster);
   const old = await move(cluster, 'sim://new');
   assert.deepEqual(await cluster.spans(), ['1: 6-76']);
