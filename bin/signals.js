@@ -1,6 +1,5 @@
 // Gives the programs the signal defaults of a Go program. The launchers load this file first, so
 // that the defaults also apply while the program itself is loading.
-const { existsSync } = require('node:fs');
 const { isatty } = require('node:tty');
 
 const ignore = () => undefined;
@@ -17,12 +16,6 @@ if (process.platform !== 'win32') {
   if (!streams.some(isatty)) process.on('SIGHUP', ignore);
 }
 
-/** process.exit waits for the thread pool, which may be blocked on a pipe or an unreachable disk. */
-function exitNow(status) {
-  if (existsSync('/bin/sh')) process.execve?.('/bin/sh', ['sh', '-c', `exit ${status}`], {});
-  process.exit(status);
-}
-
 // The kernel drops a signal for which the first process of a container has no handler. This listener
 // runs before those of the program, and exits with the shell's status for the signal if there are none.
 if (process.pid === 1) {
@@ -33,7 +26,7 @@ if (process.pid === 1) {
     SIGTERM: 15,
   })) {
     process.on(signal, () => {
-      if (process.listenerCount(signal) === 1) exitNow(128 + number);
+      if (process.listenerCount(signal) === 1) process.exit(128 + number);
     });
   }
 }
