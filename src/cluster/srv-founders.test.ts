@@ -51,7 +51,7 @@ test('records of both services are the founders; ours is where we are', () => {
   );
   assert.equal(dns.ask({ serviceName: 'blue' }), 'n1=http://m1.ex.test:2380');
   assert.equal(
-    dns.ask({ advertisePeerUrls: ['http://10.0.0.9:2380'] }),
+    dns.ask({ advertisePeerUrls: ['http://10.0.0.9:2380'] }, 31_000),
     'cannot find local etcd member "n1" in SRV records',
   );
 });
@@ -61,7 +61,7 @@ test('no records, or only one with another scheme than ours', () => {
   const plain = 'error querying DNS SRV records for _etcd-server';
   const missing = (kind: string): string => `lookup _${kind}._tcp.ex.test: no such host`;
   assert.equal(
-    new Dns({}).ask(),
+    new Dns({}).ask({}, 31_000),
     `${ssl} ${missing('etcd-server-ssl')}\n${plain} ${missing('etcd-server')}`,
   );
   const other = new Dns({ '_etcd-server-ssl._tcp.ex.test': ['10.0.0.1:2380'] });
@@ -80,4 +80,27 @@ test('a name without an address is waited for, then left out', () => {
   assert.equal(late.ask({}, 4000), '0=http://m2.ex.test:2380,n1=http://10.0.0.1:2380');
   const never = new Dns(records);
   assert.equal(never.ask({}, 31_000), 'n1=http://10.0.0.1:2380');
+});
+
+test('records are awaited for 30 s, also while they list only other members', () => {
+  const name = '_etcd-server._tcp.ex.test';
+  for (const records of [{}, { [name]: ['10.0.0.2:2380'] }]) {
+    assert.equal(new Dns(records).ask({}, 29_000), undefined);
+    const late = new Dns(records);
+    late.time.after(28_000, () =>
+      late.network.setName('srv', name, ['10.0.0.2:2380', '10.0.0.1:2380']),
+    );
+    assert.equal(late.ask({}, 30_000), '0=http://10.0.0.2:2380,n1=http://10.0.0.1:2380');
+  }
+});
+
+test('a canceled search stops retrying', (t) => {
+  const { time, network } = new Dns({});
+  const ports = { timers: time, network, log: silentLogger };
+  const search = foundersFromSrv(ports, QUESTION, assert.fail);
+  time.advance(1500);
+  search.cancel();
+  const resolve = t.mock.method(network, 'resolve');
+  time.advance(60_000);
+  assert.equal(resolve.mock.callCount(), 0);
 });

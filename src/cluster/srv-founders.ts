@@ -6,9 +6,11 @@
 // they tell their names (ids come from the URLs, so all founders agree all the same).
 //
 // A target that has no address is left out, as etcd does: but only after it was asked for again for
-// a while, since founders that see different members found different clusters.
+// a while, since founders that see different members found different clusters. The records are
+// awaited for the same time, until they include this member.
 // Source: etcd client/pkg/srv/srv.go, server/embed/config.go (GetDNSClusterNames).
 
+import { HOST_LOOKUP_MS, HOST_LOOKUP_PAUSE_MS } from '../base/limits.js';
 import type { NetworkError } from '../host/host.js';
 import { type LookupPorts, lookUpHosts, lookupWords } from './host-addresses.js';
 import { type InitialCluster, parseInitialCluster } from './initial-cluster.js';
@@ -29,9 +31,31 @@ export function foundersFromSrv(
   question: SrvQuestion,
   done: (cluster: InitialCluster | string) => void,
 ): { cancel(): void } {
-  const search = new SrvSearch(ports, question, done);
-  search.start();
-  return search;
+  let isLate = false;
+  let pending: { cancel(): void };
+  const deadline = ports.timers.after(HOST_LOOKUP_MS, () => {
+    isLate = true;
+  });
+  const attempt = (): void => {
+    const search = new SrvSearch(ports, question, (cluster) => {
+      if (typeof cluster === 'string' && !isLate && !search.hasOwnRecord) {
+        ports.log.warn('the SRV records do not list this member yet; retrying', { error: cluster });
+        pending = ports.timers.after(HOST_LOOKUP_PAUSE_MS, attempt);
+        return;
+      }
+      deadline.cancel();
+      done(cluster);
+    });
+    pending = search;
+    search.start();
+  };
+  attempt();
+  return {
+    cancel: () => {
+      deadline.cancel();
+      pending.cancel();
+    },
+  };
 }
 
 /** One of the two services. */
@@ -44,6 +68,8 @@ interface Service {
 }
 
 class SrvSearch {
+  /** A record leads to this member, with whichever scheme. */
+  hasOwnRecord = false;
   private readonly ports: LookupPorts;
   private readonly question: SrvQuestion;
   private readonly done: (cluster: InitialCluster | string) => void;
@@ -135,6 +161,7 @@ class SrvSearch {
         const sameScheme = `${one.scheme}${ours.slice(ours.indexOf(':'))}`;
         return differenceOf([url], [sameScheme], addresses) === undefined;
       });
+      this.hasOwnRecord ||= own !== undefined;
       if (own !== undefined && !own.startsWith(`${one.scheme}:`)) {
         const where = `bootstrap at ${url} from DNS for ${one.service}`;
         one.error ??= `${query} ${where} has scheme mismatch with expected peer ${own}`;
