@@ -1,13 +1,23 @@
 // `npm run cluster`: three local members, for trying things out. Their data and logs are stored in
 // ./cluster.etcd, and the next run continues with them. Ctrl-C stops all members.
-// `--ports=2379,22379,32379` are the client ports (the peer port is the next one), one for each
-// member. All other arguments are flags for every member.
 import { spawn } from 'node:child_process';
 import { createWriteStream, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT } from './build/install.mjs';
 import { makeReady } from './build/ready.mjs';
+
+const USAGE = `Usage: npm run cluster -- [--ports=PORT,...] [FLAG...]
+
+Starts a local cluster, with its data and logs in ./cluster.etcd. Ctrl-C stops it.
+
+  --ports=PORT,...  One client port for each member; the next port is its peer port.
+                    The default is 2379,22379,32379.
+  FLAG              A flag for every member. "npm start -- --help" lists them.`;
+if (process.argv.some((argument) => /^--?(h|help)$/.test(argument))) {
+  console.log(USAGE);
+  process.exit(0);
+}
 
 makeReady();
 const isPorts = (argument) => argument.startsWith('--ports=');

@@ -2,7 +2,7 @@
 // members that join, restarts, a member that is left alone, a registry, DNS.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,6 +61,14 @@ async function refusalOf(member: MemberProcess, flags: readonly string[] = []): 
   assert.equal(existsSync(join(member.dataDir, 'member')), false, 'something was written');
   return last.error;
 }
+
+test('`npm run cluster -- --help` prints its usage, and starts nothing', (t) => {
+  const folder = temporaryFolder(t, 'cluster');
+  const args = ['--prefix', ROOT, 'run', '--silent', 'cluster', '--', '--help'];
+  const usage = execFileSync('npm', args, { cwd: folder, encoding: 'utf8' });
+  assert.match(usage, /^Usage: npm run cluster .*--ports/);
+  assert.equal(existsSync(join(folder, 'cluster.etcd')), false);
+});
 
 test('`npm run cluster`: three founders serve; a signal ends them all', async (t) => {
   const ports = await Promise.all([freePort(), freePort(), freePort()]);
@@ -193,20 +201,21 @@ test('founders meet in another etcd; who comes too late is told so', async (t) =
   await assertOneCluster(t, [first, second]);
 });
 
-test('founders find each other in DNS', async (t) => {
+test('founders find each other in DNS, whose records appear late', async (t) => {
   const targets: { name: string; port: number }[] = [];
   const env = await serveNames(t, { '_etcd-server-blue._tcp.ex.test': targets });
   const discovery = ['--discovery-srv=ex.test', '--discovery-srv-name=blue'];
   const members = await membersOf(t, ['a', 'b', 'c'], { discovery, env });
   const [first] = members;
   assert.ok(first !== undefined);
-  assert.match(await refusalOf(first), /^error setting up initial cluster: .*no such host$/s);
-  for (const member of members) targets.push({ name: 'localhost', port: member.peerPort });
-  await Promise.all(
+  const starting = Promise.all(
     members.map((member) =>
       member.start([`--initial-advertise-peer-urls=http://localhost:${member.peerPort}`]),
     ),
   );
+  for (const member of members) await member.untilLogged(/no such host/, 30_000);
+  for (const member of members) targets.push({ name: 'localhost', port: member.peerPort });
+  await starting;
   await assertOneCluster(t, members);
   const { members: known } = await clientOf(t, first).rpc.cluster.memberList({});
   assert.deepEqual(known.map(({ name }) => name).sort(), ['a', 'b', 'c']);
