@@ -94,3 +94,14 @@ scenario(
     await cluster.assertRecovered(cluster.hosts.slice(2, 5));
   },
 );
+
+scenario('a member with --avoid-leadership is made the leader', { voters: 3 }, async (cluster) => {
+  const [, , far] = cluster.hosts;
+  await cluster.kill(far);
+  await cluster.start([far], () => ({ 'avoid-leadership': true }));
+  await cluster.finds(/info leadership: Member m3 /);
+  await cluster.makeLeader(far);
+  await cluster.world.site.sleep(30_000);
+  await cluster.follow(await cluster.finds(/warning leadership: Member m3 .* is the leader/));
+  await cluster.assertRecovered();
+});

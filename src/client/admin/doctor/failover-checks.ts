@@ -1,7 +1,8 @@
 // The checks of `diagnose` that show the faults that members have recently hidden from clients, and the
 // members that avoid the leadership.
 
-import type { ClusterFacts, Observation } from './facts.js';
+import { servingVoters, urlsOf } from './commands.js';
+import type { ClusterFacts, MemberFacts, Observation } from './facts.js';
 import type { Metrics } from './metrics-text.js';
 import { labelOf } from './wording.js';
 
@@ -25,11 +26,26 @@ export function leadership({ members }: ClusterFacts): Observation[] {
   const effect = isEverywhere
     ? 'So does every voter, so any of them can lead.'
     : 'It leads only while no healthy voter without the flag can, or after etcdctl move-leader.';
-  return avoiding.map((one) => ({
-    severity: 'info',
-    member: one.id,
-    message: `${labelOf(one)} has --avoid-leadership. ${one.isLearner ? 'The flag has no effect on a learner.' : effect}`,
-  }));
+  const successor = servingVoters(members).find((one) => !avoiding.includes(one));
+  return avoiding.map((one) => {
+    if (successor !== undefined && one.metrics?.value('etcd_server_is_leader') === 1)
+      return unwantedLeader(one, successor);
+    return {
+      severity: 'info',
+      member: one.id,
+      message: `${labelOf(one)} has --avoid-leadership. ${one.isLearner ? 'The flag has no effect on a learner.' : effect}`,
+    };
+  });
+}
+
+function unwantedLeader(leader: MemberFacts, successor: MemberFacts): Observation {
+  return {
+    severity: 'warning',
+    member: leader.id,
+    message: `${labelOf(leader)} has --avoid-leadership, but is the leader. After a leadership transfer, as by a maintenance tool, it leads until the next election.`,
+    fix: 'Move the leadership to a voter without the flag:',
+    commands: [`etcdctl move-leader ${successor.id} --endpoints ${urlsOf([leader])}`],
+  };
 }
 
 export function avoidsLeadership(metrics: Metrics | undefined): boolean {
