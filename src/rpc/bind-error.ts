@@ -9,6 +9,7 @@ const BIND_WORDS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL: 'cannot assign requested address',
   ENOENT: 'no such file or directory',
   ENOTDIR: 'not a directory',
+  ELOOP: 'too many levels of symbolic links',
 };
 
 export function bindError(error: NetworkError, address: Address): NetworkError {

@@ -11,8 +11,7 @@
 // - Each listener takes turns of its own with its sockets, and so do those that we have opened: the
 //   other members are heard however much clients send.
 
-import { lstatSync, unlink } from 'node:fs';
-import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
+import { createServer, isIP, type Server, type Socket } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { withZoneName } from './address-zone.js';
 import type { Border } from './border.js';
@@ -40,6 +39,7 @@ import { lookupSrv } from './dns/srv-lookup.js';
 import type { Handshake } from './tls/tls-intermediates.js';
 import { TlsPeers } from './tls/tls-peer.js';
 import { clearTimeout, setImmediate, setTimeout } from './real-timers.js';
+import { explainBindError, prepareSocketPath, validateSocketPath } from './unix/socket-path.js';
 
 /** Connections that the kernel holds until they are accepted. */
 const BACKLOG = 4096;
@@ -173,9 +173,11 @@ export class NodeNetwork implements Network {
     if (!this.keepsAlive) server.unref();
     if (address.kind === 'unix') {
       const { path } = address;
-      server.once('error', fail);
-      removeStaleSocket(path, () => {
-        if (this.servers.has(server)) server.listen({ path, ...LISTENING });
+      server.once('error', (error) => explainBindError(path, error, fail));
+      prepareSocketPath(path, (error) => {
+        if (!this.servers.has(server)) return;
+        if (error === undefined) server.listen({ path, ...LISTENING });
+        else fail(error);
       });
     } else {
       const { host, port } = address;
@@ -224,6 +226,11 @@ export class NodeNetwork implements Network {
     if (context instanceof NetworkError) {
       tunnel?.destroy();
       setImmediate(() => this.border.run2(done, context, undefined));
+      return;
+    }
+    const invalid = address.kind === 'unix' ? validateSocketPath('dial', address.path) : undefined;
+    if (invalid !== undefined) {
+      setImmediate(() => this.border.run2(done, invalid, undefined));
       return;
     }
     if (socketsOpen() >= this.socketsMax) {
@@ -362,25 +369,6 @@ function serverError(
   const name = tls.serverName || (address.kind === 'tcp' ? address.host : 'localhost');
   const mismatch = leaf && checkServerIdentity(name, leaf);
   return mismatch && `tls: failed to verify certificate: ${mismatch.message}`;
-}
-
-/**
- * Only a socket where nobody answers. What else lies there is somebody's, and listening then fails
- * because of it.
- */
-function removeStaleSocket(path: string, done: () => void): void {
-  const probe = connect({ path });
-  probe.once('connect', () => {
-    probe.destroy();
-    done();
-  });
-  probe.once('error', (error: NodeJS.ErrnoException) => {
-    const isStale =
-      error.code === 'ECONNREFUSED' &&
-      lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true;
-    if (isStale) unlink(path, () => done());
-    else done();
-  });
 }
 
 function hostAndPort(record: { name: string; port: number }): string {

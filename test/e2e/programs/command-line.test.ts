@@ -5,7 +5,14 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import net from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -166,6 +173,7 @@ test('ports and sockets that cannot be bound', async (t) => {
   const port = typeof address === 'object' && address !== null ? address.port : 0;
   const folder = temporaryFolder(t, 'bind');
   mkdirSync(join(folder, 'socket-dir'));
+  symlinkSync('loop', join(folder, 'loop'));
   writeFileSync(join(folder, 'letters.txt'), 'my letters');
   const rows: readonly (readonly [string, RegExp])[] = [
     [
@@ -182,8 +190,12 @@ test('ports and sockets that cannot be bound', async (t) => {
     ],
     [
       `${CLIENT}=unix://${folder}/nowhere/etcd.sock`,
-      /^listen unix .*\/nowhere\/etcd\.sock: bind: /,
+      /^listen unix .*\/nowhere\/etcd\.sock: bind: no such file or directory$/,
     ],
+    [`${CLIENT}=unix://${folder}/nowhere/`, /: bind: no such file or directory$/],
+    [`${CLIENT}=unix://${folder}/letters.txt/etcd.sock`, /: bind: not a directory$/],
+    [`${CLIENT}=unix://${folder}/loop/etcd.sock`, /: bind: too many levels of symbolic links$/],
+    [`${CLIENT}=unix://${folder}/${'x'.repeat(110)}`, /x: the path has \d+ bytes, .* shorter one$/],
     [
       `${CLIENT}=unix://${folder}/letters.txt`,
       /^listen unix .*\/letters\.txt: bind: address already in use$/,
