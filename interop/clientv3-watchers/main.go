@@ -40,6 +40,8 @@ func report(id, key string, responses clientv3.WatchChan) {
 			fmt.Println(id, key, "error", err)
 		} else if response.Created {
 			fmt.Println(id, key, "created")
+		} else if len(response.Events) == 0 {
+			fmt.Println(id, key, "progress")
 		}
 		for _, event := range response.Events {
 			fmt.Println(id, key, "value", string(event.Kv.Value))

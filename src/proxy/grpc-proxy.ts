@@ -37,6 +37,7 @@ import { HttpServer } from '../rpc/http/http-server.js';
 import { listenPort, type Port, type PortTls } from '../rpc/port-sharing.js';
 import { GrpcMethods } from '../rpc/server-call.js';
 import { EndpointSync } from './endpoint-sync.js';
+import { sendFinalProgress } from './final-progress.js';
 import { type Advertised, registryOf } from './proxy-cluster.js';
 import { addProxyPages } from './proxy-pages.js';
 import { registerServices } from './proxy-services.js';
@@ -44,9 +45,6 @@ import type { ProxyWatch } from './proxy-watch.js';
 import { Registration } from './registration.js';
 import { descriptorBudget } from '../rpc/descriptor-budget.js';
 
-/** How long a stop waits for the cluster to report the progress of watches. */
-const PROGRESS_WAIT_MS = 1000;
-const PROGRESS_POLL_MS = 10;
 export interface GrpcProxyOptions {
   readonly host: Host;
   readonly log: Logger;
@@ -119,7 +117,7 @@ export class GrpcProxy {
     return new GrpcServer({
       ...{ clock, timers, compression, methods, observer: calls, ...server },
       onDisconnect: disconnectLog(this.options.log, clock),
-      receiveBytesMax: PROXY_REQUEST_BYTES_MAX,
+      receiveBytesMax: requestBytesMax(this.options.access.sendBytesMax),
       intercept: (call, kind) => {
         if (kind === 'stream') this.endless.add(call);
         return undefined;
@@ -199,12 +197,7 @@ export class GrpcProxy {
 
   /** Streams end, calls may finish for a while, and nobody finds this proxy any more. */
   stop(done: () => void): void {
-    this.watch?.askProgress();
-    const poll = (leftMs: number): void => {
-      if (leftMs <= 0 || !this.watch?.awaitsProgress) this.close(done);
-      else this.options.host.timers.after(PROGRESS_POLL_MS, () => poll(leftMs - PROGRESS_POLL_MS));
-    };
-    poll(PROGRESS_WAIT_MS);
+    sendFinalProgress(this.connection, this.watch?.runningWatches() ?? [], () => this.close(done));
   }
 
   private close(done: () => void): void {
@@ -224,4 +217,9 @@ export class GrpcProxy {
     if (this.registration === undefined) one();
     else void this.registration.end().then(one);
   }
+}
+
+/** The proxy accepts what it may forward. Without a limit for that, its memory still needs one. */
+function requestBytesMax(sendBytesMax = 0): number {
+  return Math.max(PROXY_REQUEST_BYTES_MAX, Number.isFinite(sendBytesMax) ? sendBytesMax : 0);
 }

@@ -16,6 +16,7 @@ import {
   denialStatus,
   DUPLICATE_ID,
   EventMessages,
+  finalProgressId,
   fragments,
 } from '../api/grpc/watch-messages.js';
 import { Code, type EtcdError, Errors } from '../base/errors.js';
@@ -29,7 +30,7 @@ import type { Revision } from '../base/units.js';
 import { decodeFor } from '../client/calls/call-port.js';
 import { statusOfText } from '../client/calls/status-text.js';
 import type { TimerHandle, Timers } from '../host/host.js';
-import { batchFrom, type EventBatch } from '../mvcc/watch/watch-events.js';
+import { batchFrom, type EventBatch, lastRevisionOf } from '../mvcc/watch/watch-events.js';
 import type { GrpcStatus } from '../rpc/grpc/grpc-channel.js';
 import type { CallEvents, GrpcMethods, ServerCall } from '../rpc/server-call.js';
 import {
@@ -40,6 +41,7 @@ import {
 } from '../wire/gen/etcdserverpb.js';
 import { watchMethods } from '../wire/gen/methods.js';
 import type { CallerMetadata, Metadata } from './caller-metadata.js';
+import type { ResumableWatch } from './final-progress.js';
 import { NOT_SHAREABLE } from '../api/methods/sharing.js';
 import type { Namespace } from '../api/methods/namespace.js';
 import type {
@@ -83,13 +85,9 @@ export class ProxyWatch {
     this.ports = ports;
   }
 
-  /** Before a graceful stop, so that an idle watch does not resume from a compacted revision. */
-  askProgress(): void {
-    for (const stream of this.streams) stream.askProgress();
-  }
-
-  get awaitsProgress(): boolean {
-    return [...this.streams].some((stream) => stream.progress !== undefined);
+  runningWatches(): ResumableWatch[] {
+    const all = [...this.streams].flatMap((stream) => [...stream.watches.values()]);
+    return all.filter((watch) => watch.isRunning());
   }
 
   register(methods: GrpcMethods): void {
@@ -117,7 +115,7 @@ class ClientStream implements CallEvents {
   readonly call: ServerCall;
   readonly caller: Metadata | undefined;
   readonly requiresLeader: boolean;
-  private readonly watches = new Map<bigint, ClientWatch>();
+  readonly watches = new Map<bigint, ClientWatch>();
   /** In the order of their requests. */
   private readonly creations: Creation[] = [];
   /** Left out until there is room. */
@@ -125,7 +123,7 @@ class ClientStream implements CallEvents {
   private readonly denied = new Set<ClientWatch>();
   private denialTimer: TimerHandle | undefined;
   private nextId = 0n;
-  progress: Progress | undefined;
+  private progress: Progress | undefined;
   private asksAgain = false;
   private isFull = false;
   /** Others of the connection have left no room; the call tells when there is some. */
@@ -219,7 +217,7 @@ class ClientStream implements CallEvents {
   // ------------------------------------------------------------------------------------ progress
 
   /** Answered only if nobody lacks anything, as a member does. */
-  askProgress(): void {
+  private askProgress(): void {
     if (this.progress !== undefined) {
       this.asksAgain = true;
       return;
@@ -242,8 +240,10 @@ class ClientStream implements CallEvents {
     this.progress = undefined;
     const hasStarted = ({ startRevision }: ClientWatch): boolean =>
       startRevision <= progress.revision;
-    if (header !== undefined && [...this.watches.values()].every(hasStarted))
+    if (header !== undefined && [...this.watches.values()].every(hasStarted)) {
+      for (const one of this.watches.values()) one.resumeRevision = progress.revision + 1;
       this.tell({ watchId: NO_WATCH }, progress.header);
+    }
     this.askAgain();
   }
 
@@ -332,12 +332,13 @@ class ClientStream implements CallEvents {
   }
 }
 
-class ClientWatch implements WatchReceiver {
+class ClientWatch implements WatchReceiver, ResumableWatch {
   readonly id: bigint;
   readonly watched: WatchedKeys;
   readonly beginsNow: boolean;
   readonly startRevision: Revision;
   next: Revision;
+  resumeRevision: Revision;
   place: SharedWatch | undefined = undefined;
   mayRead = false;
   isPrivate: boolean;
@@ -350,6 +351,8 @@ class ClientWatch implements WatchReceiver {
   private isOver = false;
   /** What ended it before. */
   private lastWord: Partial<WatchResponse> | undefined = undefined;
+  /** Set while a stop waits for this watch's progress. */
+  private advance: { readonly compacted: Revision; done(): void } | undefined = undefined;
 
   constructor(
     stream: ClientStream,
@@ -362,6 +365,7 @@ class ClientWatch implements WatchReceiver {
     this.id = id;
     this.watched = watched;
     this.next = request.startRevision;
+    this.resumeRevision = request.startRevision;
     this.startRevision = request.startRevision;
     this.beginsNow = request.startRevision === 0;
     this.isFragmented = request.fragment;
@@ -387,6 +391,7 @@ class ClientWatch implements WatchReceiver {
 
   onJoined(header: Uint8Array): void {
     if (this.creation.answer !== undefined) return;
+    if (this.beginsNow) this.resumeRevision = this.next - 1;
     this.creation.answer = controlMessage(header, { watchId: this.id, created: true });
     this.stream.answerCreations();
   }
@@ -418,6 +423,7 @@ class ClientWatch implements WatchReceiver {
   onEvents(header: Uint8Array, batch: EventBatch): void {
     const part = batchFrom(batch, this.next);
     if (part.events.length === 0) return;
+    this.resumeRevision = lastRevisionOf(part) + 1;
     const { stream, id } = this;
     const message = stream.service.messages.whole(header, id, part);
     const isWhole = !this.isFragmented || message.sizeBytes < FRAGMENT_BYTES_MAX;
@@ -430,11 +436,29 @@ class ClientWatch implements WatchReceiver {
   onQuiet(header: Uint8Array, revision: Revision): void {
     // A client resumes after the revision of a progress message, so none precedes its start.
     if (this.wantsProgress && this.isCreated && revision >= this.startRevision)
-      this.stream.tell({ watchId: this.id }, header);
+      this.sendProgress(header, revision);
+  }
+
+  advanceBeyond(compacted: Revision, done: () => void): void {
+    if (this.place === undefined) return done();
+    this.advance = { compacted, done };
+    this.place.ask(this);
+  }
+
+  private sendProgress(header: Uint8Array, revision: Revision, watchId = this.id): void {
+    this.resumeRevision = revision + 1;
+    this.stream.tell({ watchId }, header);
   }
 
   onProgress(header: Uint8Array | undefined, revision: Revision): void {
     this.stream.onProgress(this, header, revision);
+    const { advance } = this;
+    if (advance === undefined) return;
+    this.advance = undefined;
+    const isNeeded = this.resumeRevision <= advance.compacted && revision >= advance.compacted;
+    if (header !== undefined && isNeeded)
+      this.sendProgress(header, revision, finalProgressId(this.id, this.stream.watches.size));
+    advance.done();
   }
 
   onRefused({ compactRevision, cancelReason }: Refusal): void {

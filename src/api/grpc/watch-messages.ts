@@ -39,6 +39,14 @@ export interface MessageChunks {
   readonly sizeBytes: number;
 }
 
+/**
+ * The watch ID of progress that the client did not request. The client library has one watcher on each
+ * stream, and hides progress for the whole stream from the application.
+ */
+export function finalProgressId(watchId: bigint, watchersCount: number): bigint {
+  return watchersCount === 1 ? -1n : watchId;
+}
+
 /** Created, cancelled, progress. */
 export function controlMessage(
   header: Uint8Array,

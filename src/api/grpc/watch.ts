@@ -32,7 +32,7 @@ import type { Revision } from '../../base/units.js';
 import { isAheadOfRaised } from '../../cluster/revision-floor.js';
 import type { Job, TimerHandle } from '../../host/host.js';
 import { runningClock } from '../../host/running-clock.js';
-import type { EventBatch } from '../../mvcc/watch/watch-events.js';
+import { type EventBatch, lastRevisionOf } from '../../mvcc/watch/watch-events.js';
 import { endOf, type Watcher, WatchVariant, type WatchSink } from '../../mvcc/watch/watchers.js';
 import type { CallEvents, Peer, ServerCall } from '../../rpc/server-call.js';
 import { Share, SharedBudget } from '../../rpc/share.js';
@@ -58,6 +58,7 @@ import {
   DENIED_REASON,
   DUPLICATE_ID,
   EventMessages,
+  finalProgressId,
   Fragmenter,
   fragments,
 } from './watch-messages.js';
@@ -176,8 +177,6 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
   private future: FutureWatchers | undefined;
   private nextId = 0n;
   private bytes = 0;
-  /** No watcher of the stream resumes from an earlier revision. */
-  private oldestRevision = Number.POSITIVE_INFINITY;
   private hasEnded = false;
   /** More waits to be sent than is healthy. */
   private isFull = false;
@@ -282,7 +281,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
     watcher.authRevision = authRevisionOf(this.server);
     this.watchers.set(id, watcher);
     const startRevision = request.startRevision || this.server.state.store.currentRevision;
-    this.oldestRevision = Math.min(this.oldestRevision, startRevision);
+    watcher.resumeRevision = startRevision;
     this.count(bytes);
     if (request.progressNotify) this.notify(watcher);
     if (!isAheadOfRaised(startRevision, this.server.state.store.currentRevision)) return;
@@ -391,8 +390,13 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
 
   /** Answered only if nobody lacks anything: no event up to this revision comes after it. */
   private progress(): void {
+    const { checked } = this;
     if (!this.isUpToDate()) return;
-    this.tell(this.server.state.store.currentRevision, { watchId: NO_WATCHER });
+    const revision = this.server.state.store.currentRevision;
+    // A repeated request changes nothing for the watchers.
+    if (this.checked !== checked)
+      for (const watcher of this.watchers.values()) watcher.resumeRevision = revision + 1;
+    this.tell(revision, { watchId: NO_WATCHER });
   }
 
   /** Looked up once while nothing changes: a client may ask as often as it likes. */
@@ -422,19 +426,26 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
   }
 
   /**
-   * An idle watcher would resume from a revision that is compacted, although it has missed nothing.
-   * Only a stream that may have such a watcher gets this message, which its client did not ask for.
+   * An idle watcher that resumes from a compacted revision is canceled, although it has missed nothing.
+   * Only such a watcher gets progress that it did not request: clients may expect events in each response.
    */
   sendFinalProgress(): void {
     const { compactRevision, currentRevision } = this.server.state.store;
-    if (compactRevision <= this.oldestRevision) return;
-    if (this.isUpToDate()) this.tell(currentRevision, { watchId: NO_WATCHER });
-    else {
-      for (const watcher of this.watchers.values()) {
-        if (this.server.watch.isUpToDate(watcher) && !this.access.isPaused(watcher))
-          this.tell(currentRevision, { watchId: watcher.id });
-      }
+    for (const watcher of this.watchers.values()) {
+      if (watcher.isOver || watcher.resumeRevision >= compactRevision) continue;
+      if (this.access.isPaused(watcher)) continue;
+      const watchId = finalProgressId(watcher.id, this.watchers.size);
+      if (this.server.watch.isUpToDate(watcher))
+        this.sendProgress(watcher, currentRevision, watchId);
+      // Its next event is waiting, as for a new login, and has not been compacted.
+      else if (watcher.next >= compactRevision)
+        this.sendProgress(watcher, compactRevision - 1, watchId);
     }
+  }
+
+  private sendProgress(watcher: Watcher, revision: Revision, watchId = watcher.id): void {
+    watcher.resumeRevision = revision + 1;
+    this.tell(revision, { watchId });
   }
 
   private notify(watcher: Watcher): void {
@@ -457,7 +468,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
       if (this.isFull) return;
       this.quiet.set(watcher, true);
       if (isQuiet && this.server.watch.isUpToDate(watcher) && this.access.allows(watcher)) {
-        this.tell(revision, { watchId: watcher.id });
+        this.sendProgress(watcher, revision);
       }
     }
   }
@@ -523,6 +534,7 @@ class WatchStream implements CallEvents, WatchSink, SharingStream, GuardedStream
   deliver(watcher: Watcher, batch: EventBatch): void {
     if (this.hasEnded) return;
     this.pace.count();
+    watcher.resumeRevision = lastRevisionOf(batch) + 1;
     this.service.events.value += batch.count;
     this.call.origin?.noteEvents(watcher, batch);
     const header = this.server.header(batch.headerRevision);

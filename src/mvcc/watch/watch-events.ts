@@ -72,6 +72,11 @@ function joinLast({ events, revisions }: EventBatch): void {
   revisions.length = events.length;
 }
 
+/** HOT: bench/suites/watch. The revision of the last event, which can precede that of the header. */
+export function lastRevisionOf({ rest, revisions }: EventBatch): Revision {
+  return rest === undefined ? revisions[revisions.length - 1] : rest.revision;
+}
+
 /** The part of a batch from `revision` on: the batch itself where that is all. */
 export function batchFrom(batch: EventBatch, revision: Revision): EventBatch {
   if (batch.revisions[0] >= revision) return batch;

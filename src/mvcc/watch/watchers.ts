@@ -68,6 +68,8 @@ export class Watcher implements WatchedRange {
   isOver = false;
   /** For its sink: the auth revision at which it was last authorized; 0 without authentication. */
   authRevision = 0;
+  /** For its sink: the revision from which its client would resume it on a new stream. */
+  resumeRevision = 0;
   interest: Interest | undefined = undefined;
   place = 0;
 

@@ -196,6 +196,29 @@ for (const [commonName, code] of [
   });
 }
 
+test('auth enable sends progress only to watchers that would resume before the compaction', () => {
+  const users = start();
+  users.asRoot('Auth.AuthDisable');
+  const watch = users.watch({}, 'a', 'b', 'c');
+  for (const key of 'xxcx') users.call('KV.Put', {}, { key });
+  users.call('KV.Compact', {}, { revision: 5 });
+  users.wait(10);
+  assert.equal(take(watch).length, 1);
+  users.call('Auth.AuthEnable', {});
+  // This event is withheld, so the progress of its watcher must precede it.
+  put(users, 'b');
+  users.wait(300);
+  const progress = take(watch);
+  assert.deepEqual(
+    progress.map(({ watchId, header, events }) => [watchId, header.revision, events.length]),
+    [
+      [0n, 6, 0],
+      [1n, 4, 0],
+    ],
+  );
+  assert.equal(watch.status()?.code, 14);
+});
+
 test('with the first tenant, shared and anonymous streams must log in despite the flag', () => {
   const users = start({ hasStrictRevocation: false });
   users.asRoot('Auth.AuthDisable');

@@ -9,6 +9,7 @@
 //
 //   ID KEY created
 //   ID KEY value VALUE
+//   ID KEY progress                 A response without events; only clientv3's program reports it.
 //   ID KEY error MESSAGE
 //   ID KEY disconnected MESSAGE     The library reports the stream's error, and tries to resume.
 
@@ -26,7 +27,7 @@ export interface WatcherCommand {
 export interface Watcher {
   readonly key: string;
   /** The rest of each output line, by its kind. A resumption clears `disconnected`. */
-  readonly reports: Record<'created' | 'value' | 'error' | 'disconnected', string[]>;
+  readonly reports: Record<'created' | 'value' | 'progress' | 'error' | 'disconnected', string[]>;
 }
 
 export class WatcherProgram {
@@ -57,7 +58,7 @@ export class WatcherProgram {
   ): Promise<Watcher[]> {
     const watchers = keys.map((key) => ({
       key,
-      reports: { created: [], value: [], error: [], disconnected: [] },
+      reports: { created: [], value: [], progress: [], error: [], disconnected: [] },
     }));
     const words = [this.clients.length, url, account.user, account.password, ...keys];
     this.clients.push(watchers);
