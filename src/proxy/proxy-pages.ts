@@ -30,6 +30,8 @@ import {
 } from '../wire/gen/etcdserverpb.js';
 
 const KEY = 'a';
+/** The probes have no token. A member authorizes a read after its quorum has confirmed it. */
+const DENIALS = [Errors.permissionDenied.message, Errors.userEmpty.message];
 const READ_MS = 1000;
 const WATCH_MS = 3000;
 const METRICS_MS = 5000;
@@ -79,7 +81,7 @@ function answerHealth(exchange: HttpExchange, complaint: string | undefined): vo
 }
 
 function judge({ code, message }: GrpcStatus): string | undefined {
-  const isWell = code === Code.ok || message === Errors.permissionDenied.message;
+  const isWell = code === Code.ok || DENIALS.includes(message);
   return isWell ? undefined : `GET ERROR:${message}`;
 }
 
