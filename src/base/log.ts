@@ -5,6 +5,15 @@
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal';
 export type LogFields = Readonly<Record<string, unknown>>;
 
+/** A field that is written like the time of the line itself. */
+export class LogTime {
+  readonly wallUs: number;
+
+  constructor(wallUs: number) {
+    this.wallUs = wallUs;
+  }
+}
+
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

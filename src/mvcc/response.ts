@@ -119,6 +119,11 @@ export function encodeRangeStreamResponse(
 /** An encoded ResponseHeader or, inside a transaction, the revision that is its only field. */
 type Header = Uint8Array | number;
 
+/** The size that Go etcd logs for a response, whose header then has only the revision. */
+export function resultSize(result: Exclude<OpResult, { kind: 'empty' }>): number {
+  return result.kind === 'txn' ? txnSize(result, result.revision) : innerSize(result);
+}
+
 function headerSize(header: Header | undefined): number {
   if (header === undefined) return 0;
   return 1 + sizeBlock(typeof header === 'number' ? 1 + sizeVarint(header) : header.length);

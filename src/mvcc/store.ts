@@ -75,8 +75,12 @@ export interface StoreOptions extends CompactionHost {
   readonly onMismatch?: ((detail: string) => never) | undefined;
 }
 
-/** With a `tail`, `kvs` and `kvsCount` cover only the first records. */
-export type RangeAnswer = RangeResult & { readonly tail?: Tail; readonly isDiscarded?: true };
+/** With a `tail`, `kvs` and `kvsCount` cover only the first records, and `tailCount` the others. */
+export type RangeAnswer = RangeResult & {
+  readonly tail?: Tail;
+  readonly tailCount?: number;
+  readonly isDiscarded?: true;
+};
 
 export class Store {
   /** Of the newest published change; 1 when empty. */
@@ -493,9 +497,10 @@ export class Store {
     const account = response?.account;
     const finish = (): void => {
       if (work.isDiscarded) done({ ...work.result(), isDiscarded: true }, '');
-      else if (work.tailBytes > 0)
-        done({ ...work.result(), tail: this.openTail([{ pages: work }], revision, response) }, '');
-      else if (work.hasMore) done({ ...work.result(), more: true }, work.lastKey());
+      else if (work.tailBytes > 0) {
+        const head = { ...work.result(), tailCount: work.tailCount };
+        done({ ...head, tail: this.openTail([{ pages: work }], revision, response) }, '');
+      } else if (work.hasMore) done({ ...work.result(), more: true }, work.lastKey());
       else done(work.result(), counts ? '' : work.lastKey());
     };
     return this.read(work, revision, finish, account);

@@ -43,6 +43,16 @@ export interface ResponseTail {
   cancel(): void;
 }
 
+/** What the log shows of a response. It refers to no records, because a call can outlive them. */
+export interface CallResult {
+  /** The keys that were in the range, or were deleted. */
+  readonly count: number;
+  readonly succeeded: boolean;
+  /** For a read: the number of keys that each range has returned. */
+  readonly returnedCounts: readonly number[];
+  readonly sizeBytes: number;
+}
+
 /** A call as its client made it, before any translation, for traffic accounting and the log. */
 export interface CallOrigin
   extends CostAccount,
@@ -50,6 +60,10 @@ export interface CallOrigin
   /** Undefined for a client stream, and for a request that was rejected unread. */
   readonly request: Uint8Array | undefined;
   readonly answerBytes: number;
+  /** Set by the handlers of Range, DeleteRange and Txn before they respond. */
+  result: CallResult | undefined;
+  /** The message of the status with which it has failed; otherwise empty. */
+  readonly errorMessage: string;
   readonly isStream: boolean;
   /** 0 unless the call is unary and was admitted. */
   readonly startedUs: number;

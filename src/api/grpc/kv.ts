@@ -65,7 +65,7 @@ import { placePartOf, txnRecordsBytes } from '../response-estimate.js';
 import { scanRefusal } from './txn-scans.js';
 import { validateDeleteRange, validatePut, validateRange, validateTxn } from './validate.js';
 import type { KvServer } from '../server-views.js';
-import { withRequest } from './slow-requests.js';
+import { noteResult, withRequest } from './slow-requests.js';
 import type { ColdRecords } from '../../mvcc/cold-records.js';
 
 const PUT_AFTER_OPEN_DELETE = etcdError(
@@ -191,6 +191,7 @@ class KvService {
       else {
         // The tail's records follow `more` and `count`: protobuf allows fields in any order.
         const head = encodeRangeResponse(result, this.server.header(result.revision), this.arena);
+        noteResult(call, result);
         call.respondChunks(head, result.tail);
       }
     };
@@ -377,6 +378,7 @@ class KvService {
 
   private respondWithRecords(result: DeleteResult | TxnResult, call: ServerCall): void {
     const header = this.server.header(result.revision);
+    noteResult(call, result);
     if (result.openTail === undefined) {
       const chunks =
         result.kind === 'txn'
@@ -435,7 +437,10 @@ class KvService {
       if (hasAged(this.server, who)) call.fail(Errors.authOldRevision);
       else if (isEtcdError(result)) call.fail(result);
       else if (result.isDiscarded) attempt.retryOrFail();
-      else answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
+      else {
+        noteResult(call, result);
+        answer(call, encodeTxnResponse(result, this.server.header(result.revision), this.arena));
+      }
     };
     const work = state.store.readOnlyTxn(request, respond, attempt);
     if (work !== undefined) largeReads.goOnIfRoom(call, work, again);

@@ -17,7 +17,7 @@ import {
   TXN_KEYS,
   USAGE_KEYS,
 } from './key-rules.js';
-import { deleteText, putText, rangeText, txnText } from './log-text.js';
+import { deleteText, putText, rangeText, txnText } from '../../wire/request-text.js';
 import type { MethodName, Rules, RulesOf } from './rules.js';
 
 /** Permissions name stored keys. For a tenant's locks and elections, the inner calls are translated. */

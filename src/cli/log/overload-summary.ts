@@ -16,6 +16,9 @@ const CLIENTS_LISTED = 3;
 const SUMMARIZED: ReadonlySet<string> = new Set([
   'request stats',
   'apply request took too long',
+  'waiting for ReadIndex response took too long, retrying',
+  'ignored out-of-date read index response; local node read indexes queueing up and waiting to be in sync with leader',
+  'timed out waiting for read index response (local node might have slow network)',
   'slow fdatasync',
   'leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk',
   'dropped internal Raft message since sending buffer is full',

@@ -7,7 +7,7 @@
 // enough to ask the stack for it.
 // Source: etcd client/pkg/logutil/zap.go.
 
-import { type LogFields, type Logger, type LogLevel, loggerTo } from '../../base/log.js';
+import { type LogFields, type Logger, type LogLevel, loggerTo, LogTime } from '../../base/log.js';
 
 export interface LogLine {
   readonly level: LogLevel;
@@ -82,6 +82,7 @@ function spacedJson(value: unknown): string {
 /** bigints are identities, printed as etcd prints them; errors as their message. */
 function plain(_key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return BigInt.asUintN(64, value).toString(16);
+  if (value instanceof LogTime) return timestamp(value.wallUs);
   return value instanceof Error ? value.message : value;
 }
 

@@ -23,6 +23,7 @@ import type {
   CallKind,
   CallObserver,
   CallOrigin,
+  CallResult,
   CancelReason,
   Peer,
   RunningCall,
@@ -54,6 +55,8 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   share: CallShare | undefined = undefined;
   /** The size of all messages sent so far. */
   answerBytes = 0;
+  result: CallResult | undefined = undefined;
+  errorMessage = '';
   /** Not yet reported to the meter. */
   workUnits = 0;
   isStream = false;
@@ -309,6 +312,7 @@ export abstract class AdmittedCall<Gate extends AnswerGate | undefined>
   /** HOT: bench/micro/grpc. */
   protected end(code: StatusCode, message: string, rejectedFor?: RejectionReason): void {
     this.over = true;
+    this.errorMessage = message;
     const { server, request } = this;
     if (this.startedUs > 0 && request) server.slowCalls?.ended(this, request, this.startedUs);
     server.options.meter?.ended(this, code, this.nowUs());

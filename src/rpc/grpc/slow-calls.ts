@@ -8,7 +8,7 @@
 // few of an event-loop iteration, consecutive calls of one connection, user and method are reported as one.
 
 import type { Clock, Timers } from '../../host/host.js';
-import type { CallOrigin, Peer } from '../server-call.js';
+import type { CallOrigin, CallResult, Peer } from '../server-call.js';
 
 const SINGLE_REPORTS_MAX = 16;
 
@@ -17,6 +17,8 @@ export interface SlowCall {
   readonly peer: Peer;
   readonly request: Uint8Array;
   readonly answerBytes: number;
+  readonly result: CallResult | undefined;
+  readonly startWallUs: number;
   readonly tookUs: number;
   /** The calls that this one stands for, itself included. */
   readonly count: number;
@@ -79,9 +81,13 @@ export class SlowCalls {
   private report(): void {
     if (this.group === undefined) return;
     const { first, request, tookUs, count } = this.group;
-    const { path, peer, answerBytes } = first;
+    const { path, peer, answerBytes, result } = first;
     this.group = undefined;
-    this.options.tell({ path, peer, request, answerBytes, tookUs, count }, first);
+    const startWallUs = this.clock.wallUs() - (this.clock.monotonicUs() - this.turnUs) - tookUs;
+    this.options.tell(
+      { path, peer, request, answerBytes, result, startWallUs, tookUs, count },
+      first,
+    );
   }
 
   private readonly endTurn = (): void => {

@@ -6,6 +6,7 @@ import { metricValues } from '../../../test/doubles/metric-values.js';
 import { loggerTo } from '../../base/log.js';
 import { Registry } from '../../base/metrics.js';
 import { RequestKind } from '../../wire/internal-raft-request.js';
+import { newDeleteRangeRequest, newTxnRequest } from '../../wire/gen/etcdserverpb.js';
 import { ApplyTimes } from './apply-times.js';
 import { serverMetrics } from './metrics.js';
 
@@ -38,7 +39,8 @@ test('the warning names the key and the user of the last request', () => {
     lines.push([fields['last-key'], fields['last-user']]),
   );
   const times = new ApplyTimes({ log, metrics: serverMetrics(new Registry()), slowMs: 100 });
-  const txn = { success: [{ requestDeleteRange: { key: '/jobs/' } }] };
+  const requestDeleteRange = newDeleteRangeRequest({ key: '/jobs/' });
+  const txn = newTxnRequest({ success: [{ requestDeleteRange }] });
   times.add(RequestKind.txn, true, { header: { username: 'web' }, txn });
   times.settle(200_000);
   assert.deepEqual(lines, [['/jobs/', 'web']]);

@@ -5,14 +5,20 @@
 // Source: etcd server/etcdserver/apply/uber_applier.go (dispatch), txn/{metrics,util}.go.
 
 import { fromLatin1, fromUtf8 } from '../../base/bytes.js';
+import { type EtcdError, isEtcdError } from '../../base/errors.js';
 import type { LogFields, Logger } from '../../base/log.js';
 import { durationText } from '../../base/quantities.js';
+import type { DeleteResult, PutResult, TxnResult } from '../../mvcc/answers.js';
+import { resultSize } from '../../mvcc/response.js';
+import { entryText } from '../../wire/request-text.js';
 import type { InternalRaftRequest } from '../../wire/gen/etcdserverpb.js';
 import type { ServerMetrics } from './metrics.js';
 import { HistogramsByKind } from './request-names.js';
 import { SharedTimes } from './shared-times.js';
 
 const LOGGED_LENGTH_MAX = 1000;
+
+type Outcome = EtcdError | { readonly kind: string };
 
 export interface ApplyTimesPorts {
   readonly log: Logger;
@@ -26,6 +32,7 @@ export class ApplyTimes {
   private sinceUs = 0;
   /** An entry that takes several event-loop iterations is the last of its batch. */
   private last: InternalRaftRequest | undefined;
+  private lastOutcome: Outcome | undefined;
 
   constructor(ports: ApplyTimesPorts) {
     const labelsOf = (kind: string, success: string) => [kind, success, 'v3'];
@@ -39,8 +46,9 @@ export class ApplyTimes {
   }
 
   /** HOT: bench/load put. */
-  add(kind: number, success: boolean, request?: InternalRaftRequest): void {
+  add(kind: number, success: boolean, request?: InternalRaftRequest, outcome?: Outcome): void {
     this.last = request;
+    this.lastOutcome = outcome;
     this.times.add(kind, success);
   }
 
@@ -52,8 +60,9 @@ export class ApplyTimes {
   settle(nowUs: number): void {
     const { count } = this.times;
     if (count === 0) return;
-    const { last } = this;
+    const { last, lastOutcome } = this;
     this.last = undefined;
+    this.lastOutcome = undefined;
     const tookUs = nowUs - this.sinceUs;
     this.sinceUs = nowUs;
     this.times.settle(tookUs);
@@ -65,10 +74,22 @@ export class ApplyTimes {
       took: durationText(tookUs),
       'expected-duration': durationText(slowMs * 1000),
       prefix: '',
+      request: last ? entryText(last).slice(0, LOGGED_LENGTH_MAX) : '',
+      ...outcomeFields(lastOutcome),
       'request-count': count,
       ...(last && fieldsOf(last)),
     });
   }
+}
+
+function outcomeFields(outcome: Outcome | undefined): LogFields {
+  if (outcome === undefined) return { response: '' };
+  if (isEtcdError(outcome)) return { response: '', error: outcome.message };
+  return { response: isWriteResult(outcome) ? `size:${resultSize(outcome)}` : '' };
+}
+
+function isWriteResult(result: { kind: string }): result is PutResult | DeleteResult | TxnResult {
+  return ['put', 'delete-range', 'txn'].includes(result.kind);
 }
 
 /** A log entry has no client address. The member that proposed it logs that in `request stats`. */

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type EtcdError, Errors } from '../../base/errors.js';
+import { loggerTo } from '../../base/log.js';
 import { Registry } from '../../base/metrics.js';
 import { serverMetrics } from '../metrics/metrics.js';
 import { LinearizableReads } from './read.js';
@@ -12,12 +13,16 @@ class Fixture {
   pausedUs = 0;
   applied = 0;
   turns = 0;
+  readonly lines = [];
   readonly asked: Uint8Array[] = [];
   readonly answers: (readonly [string, EtcdError | undefined])[] = [];
   private lastContext = 0n;
 
   readonly metrics = serverMetrics(new Registry());
   readonly reads = new LinearizableReads({
+    log: loggerTo((level, message, fields) =>
+      this.lines.push([level, message.slice(0, 22), fields]),
+    ),
     nowUs: () => this.nowUs,
     running: { at: (nowUs) => nowUs - this.pausedUs },
     timers: { after: () => ({ cancel: () => undefined }) },
@@ -176,4 +181,23 @@ test('a pause counts neither for a read that awaits the apply nor for one that a
   f.reads.flush();
   f.pausedUs += 30e6;
   assert.deepEqual([6.9, 7, 7.9, 8].map(failedAt), [[], ['confirmed'], [], ['asking']]);
+});
+
+test('a repeated, a timed-out and an outdated request are logged', () => {
+  const f = new Fixture();
+  f.reads.onTermOpened();
+  f.request('a');
+  f.reads.flush();
+  f.reads.expire(499_999);
+  assert.deepEqual(f.lines, []);
+  f.reads.onTermOpened();
+  f.reads.expire(500_000);
+  f.reads.expire(7_000_000);
+  f.confirm(0, 1);
+  assert.deepEqual(f.lines, [
+    ['info', 'first commit in curren', {}],
+    ['warn', 'waiting for ReadIndex ', { 'sent-request-id': 2, 'retry-timeout': '500ms' }],
+    ['warn', 'timed out waiting for ', { timeout: '7s' }],
+    ['warn', 'ignored out-of-date re', { 'received-request-id': 1 }],
+  ]);
 });

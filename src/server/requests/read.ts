@@ -13,6 +13,8 @@
 
 import { type EtcdError, Errors } from '../../base/errors.js';
 import { lastOf } from '../../base/last-of.js';
+import type { Logger } from '../../base/log.js';
+import { durationText } from '../../base/quantities.js';
 import type { Index } from '../../base/units.js';
 import type { Timers } from '../../host/host.js';
 import type { RunningClock } from '../../host/running-clock.js';
@@ -38,6 +40,7 @@ interface Round {
 
 export interface LinearizableReadsPorts {
   readonly timers: Pick<Timers, 'after'>;
+  readonly log: Logger;
   readonly nowUs: () => number;
   readonly running: Pick<RunningClock, 'at'>;
   readonly timeoutMs: number;
@@ -106,6 +109,10 @@ export class LinearizableReads {
     const id = context.length === 8 ? contextId(context) : -1n;
     const at = this.asking.findIndex((round) => round.contexts.has(id));
     if (at < 0) {
+      this.ports.log.warn(
+        'ignored out-of-date read index response; local node read indexes queueing up and waiting to be in sync with leader',
+        { 'received-request-id': loggedId(id) },
+      );
       this.ports.metrics.readIndexesSlow.value += 1;
       return;
     }
@@ -135,8 +142,14 @@ export class LinearizableReads {
     this.askAgain();
   }
 
+  onTermOpened(): void {
+    if (this.asking.length > 0)
+      this.ports.log.info('first commit in current term: resending ReadIndex request');
+    this.askAgain();
+  }
+
   /** Somebody has become able to answer: a request made before may have been dropped. */
-  askAgain(): void {
+  private askAgain(): void {
     const newest = lastOf(this.asking);
     if (newest !== undefined) this.ask(newest, this.ports.nowUs());
   }
@@ -153,8 +166,19 @@ export class LinearizableReads {
       finish(round, Errors.timeout);
       if (this.waiting.length > 0) this.ports.scheduleTurn();
     }
+    const { log, timeoutMs } = this.ports;
+    if (expired > 0) {
+      log.warn('timed out waiting for read index response (local node might have slow network)', {
+        timeout: durationText(timeoutMs * 1000),
+      });
+    }
     const newest = lastOf(this.asking);
-    if (newest !== undefined && nowUs - newest.askedAtUs >= RETRY_US) this.ask(newest, nowUs);
+    if (newest === undefined || nowUs - newest.askedAtUs < RETRY_US) return;
+    log.warn('waiting for ReadIndex response took too long, retrying', {
+      'sent-request-id': loggedId(lastOf([...newest.contexts]) ?? 0n),
+      'retry-timeout': durationText(RETRY_US),
+    });
+    this.ask(newest, nowUs);
   }
 
   /** The member stops: everyone is told. */
@@ -180,6 +204,11 @@ export class LinearizableReads {
 
 function contextId(context: Uint8Array): bigint {
   return new DataView(context.buffer, context.byteOffset).getBigUint64(0);
+}
+
+/** Go etcd logs a number. The low bits are exact in JSON, and contain the counter. */
+function loggedId(id: bigint): number {
+  return Number(BigInt.asUintN(53, id));
 }
 
 function finish(round: Round, refusal: EtcdError | undefined): void {

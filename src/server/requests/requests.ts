@@ -73,7 +73,7 @@ export class Requests {
       },
     });
     this.reads = new LinearizableReads({
-      ...{ nowUs, running, timeoutMs, metrics, appliedIndex, scheduleTurn },
+      ...{ log, nowUs, running, timeoutMs, metrics, appliedIndex, scheduleTurn },
       timers: host.timers,
       nextContext: () => ids.whole(ids.next()),
       readIndex: ports.readIndex,
@@ -90,7 +90,7 @@ export class Requests {
   /** The first entry of a leader is applied: what the one before has taken may be lost. */
   onTermOpened(term: Term): void {
     this.proposals.onTermOpened(term);
-    this.reads.askAgain();
+    this.reads.onTermOpened();
   }
 
   expire(nowUs: number): void {

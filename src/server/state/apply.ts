@@ -342,7 +342,7 @@ export class ApplyLoop {
     this.exceedsQuota = false;
     this.kv.state.store.writeAccount.workUnits = 0;
     this.dispatch(request, waits ? counter : undefined, (outcome) => {
-      this.times.add(kindOf(request), !isEtcdError(outcome), request);
+      this.times.add(kindOf(request), !isEtcdError(outcome), request, outcome);
       finish();
       if (this.exceedsQuota && !isEtcdError(outcome)) this.ports.raiseNoSpace();
       if (waits) this.ports.resolve(counter, outcome, this.kv.state.store.writeAccount.workUnits);
