@@ -8,7 +8,7 @@ import { ROOT, runSuite } from './suites.mjs';
 
 const FOLDER = join(ROOT, '.nodes', 'node_modules');
 /** The LTS that the executables embed. Node 26 would need libatomic, which many systems lack. */
-export const RELEASE_VERSION = '24.24.0';
+export const RELEASE_VERSION = '24.24.1';
 /** The oldest that `engines` in package.json allows. */
 export const OLDEST_VERSION = '20.19.0';
 /** The first release of each later line. `engines` admits the odd lines too. */
