@@ -2,6 +2,7 @@
 
 import { cpSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
+import { prefixRange } from '../../src/client/calls/keys.js';
 import { untilArchived } from '../../test/harness/backup-archive.js';
 import { OUR_ETCD } from '../../test/harness/oracles.js';
 import { toolPath } from '../load/benchmark-tool.js';
@@ -55,6 +56,12 @@ async function rollback(stage: Stage): Promise<Usage> {
   const { header } = await member.client.rpc.kv.range({ key: PREFIX });
   await stage.etcdctl(member, 'del', '--prefix', PREFIX);
   return stage.etcdctl(member, 'rollback', PREFIX, `--revision=${header?.revision}`, '--yes');
+}
+
+async function undo(stage: Stage): Promise<Usage> {
+  const member = await filledMember(stage);
+  const { header } = await member.client.rpc.kv.deleteRange(prefixRange(PREFIX));
+  return stage.etcdctl(member, 'undo', `${header?.revision}`, '--yes');
 }
 
 async function migrate(stage: Stage): Promise<Usage> {
@@ -115,6 +122,7 @@ export const COMMAND_ROWS: readonly Row[] = [
       export: { run: etcdctl(['export', 'keys.jsonl']), baseline: GO_JSON },
       import: { run: importKeys, baseline: GO_LOOP, target: 2 },
       rollback: { run: rollback, baseline: GO_LOOP, target: 2 },
+      undo: { run: undo, baseline: GO_LOOP, target: 2 },
       migrate: { run: migrate, baseline: GO_LOOP, target: 2 },
     },
   ),

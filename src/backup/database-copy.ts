@@ -37,6 +37,8 @@ const CACHE_BYTES_MAX = 16 * 1_048_576;
 const DAMAGE_ERRORS = [AssertionError, DamagedFile, DamagedRecord, ProtobufError, SyntaxError];
 
 export class DatabaseCopy {
+  /** Runs after each applied revision, before a later compaction can remove what it replaced. */
+  onRevision: (revision: number) => void = ignore;
   private readonly outerHost: Host;
   private readonly host: Host;
   private readonly file: DiskFile;
@@ -178,7 +180,8 @@ export class DatabaseCopy {
     const building = new StateBuilding({
       ...opened,
       ...{ host, log, metrics, member, tokens },
-      ...{ clusterId: 0n, localId: 0n, published: ignore },
+      ...{ clusterId: 0n, localId: 0n },
+      published: ({ revision }) => this.onRevision(revision),
     });
     const built = (): void => {
       const state = building.finish();

@@ -12,7 +12,7 @@ import {
   newRangeRequest,
   type RangeRequest,
 } from '../wire/gen/etcdserverpb.js';
-import type { KeyValue } from '../wire/gen/mvccpb.js';
+import { decodeKeyValue, type Event, EventType, type KeyValue } from '../wire/gen/mvccpb.js';
 import { resultOf } from './archive-reader.js';
 
 export class OfflineState {
@@ -36,6 +36,11 @@ export class OfflineState {
 
   apply(records: readonly ChangeRecord[]): Promise<undefined> {
     return resultOf((done) => this.copy.apply(records, done));
+  }
+
+  /** Passes on the events of each revision that is applied from now on, with their previous values. */
+  observe(onRevision: (revision: number, events: () => Event[]) => void): void {
+    this.copy.onRevision = (revision) => onRevision(revision, () => this.eventsOf(revision));
   }
 
   async range(
@@ -67,5 +72,20 @@ export class OfflineState {
 
   abandon(): void {
     this.copy.abandon();
+  }
+
+  /** `revision` is the newest one. */
+  private eventsOf(revision: number): Event[] {
+    const { store } = this.state;
+    const changes: { type: Event['type']; kv: KeyValue }[] = [];
+    store.scanChanges({ main: revision, sub: 0 }, (_main, _sub, isDelete, record) => {
+      const kv = { ...decodeKeyValue(record.slice()), modRevision: revision };
+      changes.push({ type: isDelete ? EventType.delete : EventType.put, kv });
+      return true;
+    });
+    return changes.map((change) => {
+      const previous = store.readKey(change.kv.key, revision - 1);
+      return { ...change, prevKv: previous && decodeKeyValue(previous) };
+    });
   }
 }

@@ -16,6 +16,7 @@ import {
   type TimelineSettings,
 } from '../storage/archive/names.js';
 import type { Anchor } from '../storage/archive/retention.js';
+import type { Event } from '../wire/gen/mvccpb.js';
 import {
   type Archive,
   asProblem,
@@ -40,6 +41,13 @@ export interface Replay {
   readonly goal: Goal;
   /** The operator's choice of a base snapshot, which overrides its verdict. */
   readonly baseName?: string | undefined;
+  readonly observer?: Observer;
+}
+
+/** Receives each revision from `first` to the goal once, in order. The range has an earlier base. */
+export interface Observer {
+  readonly first: number;
+  readonly onEvents: (events: readonly Event[]) => void;
 }
 
 export interface Rebuilt {
@@ -51,6 +59,8 @@ export interface Rebuilt {
 interface Attempt extends Replay {
   readonly path: string;
   readonly settings: TimelineSettings;
+  /** An attempt from another base repeats revisions that the observer has received. */
+  readonly observed: { revision: number };
 }
 
 /** Why a base does not lead to the goal. */
@@ -67,7 +77,7 @@ export async function rebuild(replay: Replay, path: string): Promise<Rebuilt> {
   const { archive, range } = replay;
   const warnings: string[] = [];
   const settings = await settingsOf(archive, range.timeline, (text) => warnings.push(text));
-  const attempt = { ...replay, path, settings };
+  const attempt = { ...replay, path, settings, observed: { revision: 0 } };
   const candidates = candidatesOf(replay);
   const later = range.bases.find(
     (base) => !candidates.includes(base) && base.verdict !== 'rejected',
@@ -89,11 +99,14 @@ export async function rebuild(replay: Replay, path: string): Promise<Rebuilt> {
 }
 
 /** In the order in which they are tried, and never empty. */
-function candidatesOf({ range, goal, baseName }: Replay): Base[] {
+function candidatesOf({ range, goal, baseName, observer }: Replay): Base[] {
   const { revision = Number.POSITIVE_INFINITY, timeMs = Number.POSITIVE_INFINITY } = goal;
   const earlier = range.bases.filter((base) => base.revision < revision && base.timeMs <= timeMs);
   // A base at the goal's revision comes last: it may include later changes to users and leases.
-  const all = [...earlier.reverse(), ...range.bases.filter((base) => base.revision === revision)];
+  const all = [
+    ...earlier.reverse(),
+    ...range.bases.filter((base) => base.revision === revision),
+  ].filter((base) => observer === undefined || base.revision < observer.first);
   if (all.length === 0) throw new BackupError('no base snapshot leads to this point');
   const named = all.filter(({ name }) => name === (baseName ?? name));
   if (named.length > 0) return named;
@@ -156,6 +169,7 @@ async function rebuildFrom(attempt: Attempt, base: Base): Promise<Rebuilt | Setb
       .then(() => database.open())
       .catch(asProblem);
     if (problem !== undefined) return { problem };
+    attachObserver(attempt, database);
     const reached = await replayChanges(attempt, database, base);
     if ('problem' in reached) return reached;
     assert(reached.revision === database.revision, 'a restore reports the state that it built');
@@ -169,6 +183,15 @@ async function rebuildFrom(attempt: Attempt, base: Base): Promise<Rebuilt | Setb
       host.disk.removeNow(path);
     }
   }
+}
+
+function attachObserver({ observer, observed }: Attempt, database: OfflineState): void {
+  if (observer === undefined) return;
+  database.observe((revision, events) => {
+    if (revision < observer.first || revision <= observed.revision) return;
+    observed.revision = revision;
+    observer.onEvents(events());
+  });
 }
 
 /** They only affect the minimum TTL of leases, which is no reason to give up a restore. */

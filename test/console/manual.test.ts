@@ -104,7 +104,7 @@ async function reading(t: TestContext, browser: Browser): Promise<void> {
     assert.match(await page.tab.title(), /^m1 \(.*\) · Disaster recovery, etcd-ts$/);
     assert.doesNotMatch(await page.read('.manual article'), /systemctl kill --signal KILL/);
     await page.evaluate(`${PANE}.scrollTop = 123`);
-    await page.click('.manual td a', 'Roll back the keys');
+    await page.click('.manual td a', 'Undo the delete');
     await assertShows(page, 'Undo a mistake');
     await page.tab.goBack();
     await page.read('.manual h2', 'Disaster recovery');

@@ -89,3 +89,24 @@ test("a rollback of binary keys fits the server's transaction limits", () => {
     assert.deepEqual(await contents(), before);
   });
 });
+
+scenario('each Kubernetes object is written in a revision of its own', 1, async (_, client) => {
+  for (const [start, revisions] of [
+    ['k8s\0', 20],
+    ['k8s:enc:aescbc:v1:', 20],
+    ['{"apiVersion":', 20],
+    ['{"kind":', 20],
+    ['\xd9\xd9\xf7', 20],
+    ['{"other":"k8s:enc:"}', 1],
+  ]) {
+    const puts = await times(20, (i) => client.kv.put(`o/${i}`, Buffer.from(start, 'latin1')));
+    const revision = Math.max(...puts.map((put) => put.revision));
+    await client.kv.delete({ prefix: 'o/' });
+    const written = new Set();
+    for (const target of [revision, revision + 1]) {
+      const plan = await planRollback(client, { prefix: 'o/' }, target);
+      await applyRollback(client, plan, { onWrite: (each) => written.add(each) });
+    }
+    assert.equal(written.size, 2 * revisions, start);
+  }
+});

@@ -1,9 +1,12 @@
-// Reads a key range from a backup for `etcdctl rollback`, through a temporary database.
+// Reads keys or events from a backup for `etcdctl rollback` and `undo`, through a temporary database.
 
 import { join } from 'node:path';
 import { BackupError } from '../../host/object-store.js';
-import { rebuild } from '../../restore/replay.js';
-import { selectRange } from '../../restore/selection.js';
+import type { Archive } from '../../restore/archive-reader.js';
+import type { Range } from '../../restore/history.js';
+import type { OfflineState } from '../../restore/offline-state.js';
+import { type Observer, type Replay, rebuild } from '../../restore/replay.js';
+import { type Goal, selectRange } from '../../restore/selection.js';
 import type { KeyValue } from '../../wire/gen/mvccpb.js';
 import { goalOf, withArchive } from './backup-source.js';
 import type { Call } from './call.js';
@@ -22,12 +25,55 @@ export interface BackupKeys {
   readonly kvs: readonly KeyValue[];
 }
 
+export interface EventsRequest {
+  /** Of the running cluster, in hex. */
+  readonly clusterId: string;
+  /** The revisions that the archive must have. By default, all of its latest range. */
+  readonly revisions: { readonly first: number; readonly last: number } | undefined;
+  /** Receives each revision from the first of those to the end of the archive. */
+  readonly onEvents: Observer['onEvents'];
+}
+
 export function readBackupKeys(
   call: Call,
   { key, rangeEnd, clusterId }: KeysRequest,
 ): Promise<BackupKeys> {
   const goal = goalOf(call);
-  return withArchive(call, call.flags.text('from-backup'), async (archive, histories) => {
+  return withRange(call, goal, clusterId, (archive, range) =>
+    withDatabase({ archive, range, goal }, async (database) => ({
+      revision: database.revision,
+      kvs: await database.range(key, rangeEnd),
+    })),
+  );
+}
+
+/** Returns the revisions that it has replayed. */
+export function readBackupEvents(
+  call: Call,
+  { clusterId, revisions, onEvents }: EventsRequest,
+): Promise<{ readonly first: number; readonly last: number }> {
+  const point = revisions === undefined ? {} : { revision: revisions.last };
+  return withRange(call, point, clusterId, async (archive, range) => {
+    const oldest = range.first.revision + 1;
+    const first = revisions?.first ?? oldest;
+    if (first < oldest) {
+      throw new BackupError(
+        `the archive does not have the values that revision ${first} replaced; the oldest revision that it can undo is ${oldest}`,
+      );
+    }
+    const goal = { revision: range.last.revision };
+    const replay = { archive, range, goal, observer: { first, onEvents } };
+    return withDatabase(replay, async ({ revision }) => ({ first, last: revision }));
+  });
+}
+
+function withRange<Result>(
+  call: Call,
+  goal: Goal,
+  clusterId: string,
+  use: (archive: Archive, range: Range) => Promise<Result>,
+): Promise<Result> {
+  return withArchive(call, call.flags.text('from-backup'), (archive, histories) => {
     const range = selectRange(histories, goal);
     const { timeline } = range;
     if (timeline.clusterId !== clusterId && call.flags.text('timeline') === '') {
@@ -35,16 +81,20 @@ export function readBackupKeys(
         `the backup belongs to cluster ${timeline.clusterId}, not to this cluster (${clusterId}); pass --timeline ${timeline.number} to use it anyway`,
       );
     }
-    return withTemporaryFolder('etcd-rollback-', async (folder) => {
-      const { database } = await rebuild(
-        { host: newHost(), archive, range, goal },
-        join(folder, 'db'),
-      );
-      try {
-        return { revision: database.revision, kvs: await database.range(key, rangeEnd) };
-      } finally {
-        database.abandon();
-      }
-    });
+    return use(archive, range);
+  });
+}
+
+function withDatabase<Result>(
+  replay: Omit<Replay, 'host'>,
+  read: (database: OfflineState) => Promise<Result>,
+): Promise<Result> {
+  return withTemporaryFolder('etcd-rollback-', async (folder) => {
+    const { database } = await rebuild({ ...replay, host: newHost() }, join(folder, 'db'));
+    try {
+      return await read(database);
+    } finally {
+      database.abandon();
+    }
   });
 }

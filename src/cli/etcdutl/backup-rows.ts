@@ -14,7 +14,11 @@ export const KEY_FILE = flag(
 
 export const POINT_FLAGS: readonly FlagRow[] = [
   flag('revision', 'uint', 'The revision to return to'),
-  flag('time', 'string', 'The time in the backup to return to, such as 2026-01-31T14:05:00Z'),
+  flag(
+    'time',
+    'string',
+    'The time in the backup to return to, such as 2026-01-31T14:05:00Z, or 5m for five minutes ago',
+  ),
   TIMELINE,
   KEY_FILE,
 ];

@@ -1,5 +1,6 @@
 // Opens the archive that a command line names, and reads the point that it asks for.
 
+import { parseDurationMs } from '../../config/flag-values.js';
 import { parseTime } from '../../host/calendar.js';
 import { blockingBrotli } from '../../host/node/backup/brotli.js';
 import { createNodeBackups } from '../../host/node/backup/node-backups.js';
@@ -16,9 +17,17 @@ export function goalOf({ flags }: Call): Goal {
   if (!flags.isGiven('time'))
     return flags.isGiven('revision') ? { revision: flags.integer('revision') } : {};
   if (flags.isGiven('revision')) throw badArguments('--revision and --time cannot be combined');
-  const timeMs = parseTime(flags.text('time'));
+  const timeMs = parsePastTime(flags.text('time'));
   if (typeof timeMs === 'number') return { timeMs };
   throw badArguments(`--time ${JSON.stringify(flags.text('time'))} ${timeMs}`);
+}
+
+/** A time, or a duration before now. Returns a string that says why the text is neither. */
+function parsePastTime(text: string): number | string {
+  if (/^\s*\d{4}-/.test(text)) return parseTime(text);
+  const agoMs = parseDurationMs(text) ?? 0;
+  if (agoMs > 0) return Math.floor(Date.now() - agoMs);
+  return 'is not a valid time such as 2026-01-31T14:05:00Z, or a positive duration such as 5m or 48h';
 }
 
 export async function withArchive<Result>(

@@ -111,7 +111,7 @@ export const COMPLETE: CommandRow<Call> = {
 /** The commands of etcdctl that etcdutl lacks. A test compares the list with etcdctl's tree. */
 const ETCDCTL_COMMANDS =
   'put del txn compaction alarm endpoint move-leader watch lease member make-mirror lock elect auth ' +
-  'user role downgrade doctor top history rollback export import unlock copy-v2 tenant incr topic';
+  'user role downgrade doctor top history undo rollback export import unlock copy-v2 tenant incr topic';
 
 export const ROOT: CommandRow<Call> = {
   name: 'etcdutl',

@@ -2,7 +2,13 @@
 // so that other etcdctl commands do not load the storage engine.
 
 import { ExitCode, Failure } from '../command/failure.js';
-import { type BackupKeys, type KeysRequest, readBackupKeys } from './backup-keys.js';
+import {
+  type BackupKeys,
+  type EventsRequest,
+  type KeysRequest,
+  readBackupEvents,
+  readBackupKeys,
+} from './backup-keys.js';
 import type { Call } from './call.js';
 import { fileWords } from './database-file.js';
 import { restore } from './snapshot-restore.js';
@@ -18,6 +24,13 @@ export function runSnapshotCommand(call: Call): Promise<Failure | undefined> {
 
 export function runBackupRead(call: Call, request: KeysRequest): Promise<Failure | BackupKeys> {
   return orFailure(() => readBackupKeys(call, request));
+}
+
+export function runBackupReplay(
+  call: Call,
+  request: EventsRequest,
+): Promise<Failure | { readonly first: number; readonly last: number }> {
+  return orFailure(() => readBackupEvents(call, request));
 }
 
 export function runMemberJoin(call: Call, cluster: JoinedCluster): Promise<Failure | undefined> {

@@ -2,9 +2,7 @@
 //
 // Planning only reads. Applying guards each write with the revision that the plan saw, so a key
 // that changed meanwhile is reported and left alone. A large plan takes several transactions.
-//
-// A key on a live lease belongs to a running client. Deleting a lock's key admits a second holder,
-// and re-creating one queues a client that no longer waits. Such changes need the caller's consent.
+// `lease-rule.ts` says which changes need the caller's consent.
 
 import { bytesEqual, latin1 } from '../../base/bytes.js';
 import { CompareTarget, newCompare, newRequestOp } from '../../wire/gen/etcdserverpb.js';
@@ -15,8 +13,9 @@ import type { KeyValue } from '../calls/key-value.js';
 import type { Keys } from '../calls/keys.js';
 import { deleteRequest, get, type Operation, putRequest } from '../calls/operations.js';
 import type { Condition } from '../keyspace/txn.js';
-import { batches, exceedsLimit, writeInHalves } from './batches.js';
+import { batches, exceedsLimit, isTooLarge, writeInHalves } from './batches.js';
 import { mergeKeys, type Pages } from './key-merge.js';
+import { isLeased, separateExpired } from './lease-rule.js';
 
 export interface RollbackChange {
   readonly action: 'create' | 'update' | 'delete';
@@ -49,10 +48,15 @@ export interface RollbackOptions extends RequestOptions {
 export interface ApplyRollbackOptions extends RollbackOptions {
   /** What to do with the changes that `isLeased` selects. Required if the plan has any. */
   readonly leased?: 'include' | 'skip' | undefined;
+  /** Receives the revision of each transaction that was written. */
+  readonly onWrite?: ((revision: number) => void) | undefined;
 }
 
 /** `keys` is the default of --max-txn-ops. */
-const BATCH = { keys: 128, bytes: 1_048_576 };
+export const BATCH = { keys: 128, bytes: 1_048_576 };
+const PARALLEL_WRITES = 16;
+/** How kube-apiserver's values start: as protobuf, encrypted, as JSON or as CBOR. */
+const KUBERNETES_VALUE = /^(k8s\0|k8s:enc:|\{"(apiVersion|kind)":|\xd9\xd9\xf7)/;
 
 /** `source` is a revision of the cluster's own history, or the wanted keys in key order. */
 export async function planRollback(
@@ -67,34 +71,23 @@ export async function planRollback(
   const wanted =
     typeof source === 'number' ? scope.kv.scan(keys, { ...request, revision: source }) : source;
   const changes: RollbackChange[] = [];
-  const expired: RollbackChange[] = [];
-  const isAlive = new Map([[0n, true]]);
   let unchanged = 0;
   const merge = { keyOf: (kv: KeyValue) => latin1(kv.keyBytes), pairOf: changeOf };
   for await (const page of mergeKeys([wanted, scope.kv.scan(keys, request)], merge)) {
     for (const change of page) {
-      const lease = change.target?.lease ?? 0n;
       if (isSame(change.current, change.target)) unchanged++;
-      else {
-        if (!isAlive.has(lease)) isAlive.set(lease, await leaseExists(scope, lease, request));
-        (isAlive.get(lease) ? changes : expired).push(change);
-      }
+      else changes.push(change);
     }
-    onProgress?.(unchanged + changes.length + expired.length);
+    onProgress?.(unchanged + changes.length);
   }
-  return { changes, expired, unchanged };
-}
-
-/** Whether a planned change takes a key from a live lease, alters it there, or attaches it to one. */
-export function isLeased({ current, target }: RollbackChange): boolean {
-  return (current?.lease ?? 0n) !== 0n || (target?.lease ?? 0n) !== 0n;
+  return { ...(await separateExpired(scope, changes, request)), unchanged };
 }
 
 /** After a failure it is safe to apply the same plan again. */
 export async function applyRollback(
   scope: CoreScope,
   plan: RollbackPlan,
-  { onProgress, leased, ...request }: ApplyRollbackOptions = {},
+  { onProgress, onWrite, leased, ...request }: ApplyRollbackOptions = {},
 ): Promise<RollbackResult> {
   const changes = plan.changes.filter((change) => leased === 'include' || !isLeased(change));
   if (changes.length < plan.changes.length && leased !== 'skip') {
@@ -103,39 +96,51 @@ export async function applyRollback(
     );
   }
   const conflicts: RollbackChange[] = [];
+  const oversized: RollbackChange[] = [];
   let done = 0;
-  for (const batch of batches(changes, BATCH, sizeOf)) {
-    await writeInHalves(batch, async (part) => {
-      const found = await tryWrite(scope, part, request);
-      conflicts.push(...(found ?? []));
-      return found !== undefined;
+  const write = (batch: readonly RollbackChange[]): Promise<void> =>
+    writeInHalves(batch, async (part) => {
+      const outcome = await tryWrite(scope, part, request);
+      if (typeof outcome === 'number') onWrite?.(outcome);
+      if (outcome === 'conflict') conflicts.push(...part);
+      if (outcome === 'oversized') oversized.push(...part);
+      return outcome !== 'split';
     });
+  for (const batch of batches(changes, BATCH, sizeOf)) {
+    const parts = batch.some(isKubernetesObject) ? batch.map((change) => [change]) : [batch];
+    while (parts.length > 0) await Promise.all(parts.splice(0, PARALLEL_WRITES).map(write));
     done += batch.length;
     onProgress?.(done);
+  }
+  if (oversized.length > 0) {
+    throw invalidArgument(
+      `${oversized.length} of the keys, such as ${JSON.stringify(oversized[0].key)}, cannot be written within --max-request-bytes; raise that limit`,
+    );
   }
   return { applied: done - conflicts.length, conflicts };
 }
 
-function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
+export function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return a.lease === b.lease && bytesEqual(a.value, b.value);
 }
 
-async function leaseExists(
-  scope: CoreScope,
-  id: bigint,
-  request: RequestOptions,
-): Promise<boolean> {
-  return (await scope.lookUpLease(id, request)).leftSeconds !== undefined;
-}
-
-function changeOf(
+export function changeOf(
   { key, keyBytes }: KeyValue,
   target?: KeyValue,
   current?: KeyValue,
 ): RollbackChange {
   const action = target === undefined ? 'delete' : current === undefined ? 'create' : 'update';
   return { action, key, keyBytes, current, target };
+}
+
+/**
+ * Such a key needs a revision of its own. kube-apiserver ends the watch of a slow client, which
+ * resumes after the last revision that it saw, and so misses the other objects of that revision.
+ */
+function isKubernetesObject({ current, target }: RollbackChange): boolean {
+  const value = (target ?? current)?.value ?? Uint8Array.of();
+  return KUBERNETES_VALUE.test(latin1(value.subarray(0, 16)));
 }
 
 function sizeOf({ keyBytes, target }: RollbackChange): number {
@@ -161,12 +166,12 @@ function operationOf({ keyBytes, target }: RollbackChange): Operation<undefined>
   };
 }
 
-/** Returns the conflicts, or undefined if the batch must be split to isolate them or to fit. */
+/** Returns the revision that it wrote, or why it wrote none. Only a batch of several keys is split. */
 async function tryWrite(
   scope: CoreScope,
   batch: readonly RollbackChange[],
   request: RequestOptions,
-): Promise<readonly RollbackChange[] | undefined> {
+): Promise<number | 'same' | 'conflict' | 'oversized' | 'split'> {
   const isSingle = batch.length === 1;
   const steps = {
     if: batch.map(conditionOf),
@@ -176,12 +181,13 @@ async function tryWrite(
   };
   try {
     const result = await scope.kv.txn(steps, request);
-    if (result.succeeded) return [];
-    if (isSingle) return isSame(result.results[0], batch[0].target) ? [] : batch;
+    if (result.succeeded) return result.revision;
+    if (isSingle) return isSame(result.results[0], batch[0].target) ? 'same' : 'conflict';
   } catch (error) {
     const isExpired = hasReason(error, 'leaseNotFound');
-    if (isExpired && isSingle) return batch;
+    if (isExpired && isSingle) return 'conflict';
+    if (isTooLarge(error) && isSingle) return 'oversized';
     if (isSingle || !(isExpired || exceedsLimit(error))) throw error;
   }
-  return undefined;
+  return 'split';
 }

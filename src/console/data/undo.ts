@@ -1,18 +1,9 @@
 // Puts deleted keys back, one page at a time. Each put requires that its key does not exist, so a
 // newer value is never overwritten, and the work can be repeated after a failure.
 
-import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
-import { hasReason } from '../../client/calls/etcd-error.js';
-import {
-  CompareTarget,
-  newCompare,
-  newPutRequest,
-  newRequestOp,
-  newTxnRequest,
-  type RequestOp,
-} from '../../wire/gen/etcdserverpb.js';
-import { kvMethods } from '../../wire/gen/methods.js';
-import { readLease } from './leases.js';
+import { applyRollback, type RollbackChange } from '../../client/admin/rollback.js';
+import { planUndo } from '../../client/admin/undo.js';
+import { latin1Of } from '../../format/byte-text.js';
 import { type KeyValue, rangeOfPrefix, type Store } from './store.js';
 
 export interface Skipped {
@@ -21,7 +12,6 @@ export interface Skipped {
   readonly keys: string[];
 }
 
-const BATCH = { keys: 100, bytes: 524_288 };
 const SKIPPED_KEYS_MAX = 5;
 
 export class Restoration {
@@ -55,57 +45,28 @@ export class Restoration {
     return true;
   }
 
+  /** The user has just deleted these keys, and chooses to give them their live leases back. */
   async restore(page: readonly KeyValue[]): Promise<void> {
-    for (const batch of batches(page, BATCH, ({ key, value }) => 2 * key.length + value.length)) {
-      const ended = await this.endedLeases(batch);
-      for (const { key, lease } of batch) if (ended.has(lease)) skip(this.expired, key);
-      const rest = batch.filter(({ lease }) => !ended.has(lease));
-      if (rest.length > 0) await writeInHalves(rest, (part) => this.tryWrite(part));
-    }
-  }
-
-  private async endedLeases(batch: readonly KeyValue[]): Promise<Set<string | undefined>> {
-    const ids = [...new Set(batch.flatMap(({ lease }) => lease ?? []))];
-    const leases = await Promise.all(
-      ids.map((id) => readLease(this.store.gateway, id, this.signal)),
-    );
-    return new Set(ids.filter((_, i) => leases[i] === undefined));
-  }
-
-  /** Returns false if the batch must be split, to fit or to isolate a lease that has just ended. */
-  private async tryWrite(batch: readonly KeyValue[]): Promise<boolean> {
-    try {
-      const request = { success: batch.map(putIfAbsent) };
-      const { responses } = await this.store.gateway.client.once(
-        kvMethods.txn,
-        request,
-        this.signal,
-      );
-      for (const [i, { key }] of batch.entries()) {
-        if (responses[i].responseTxn?.succeeded) this.restored += 1;
-        else skip(this.written, key);
-      }
-      return true;
-    } catch (error) {
-      const isExpired = hasReason(error, 'leaseNotFound');
-      if (batch.length > 1 && (isExpired || exceedsLimit(error))) return false;
-      if (!isExpired) throw error;
-      skip(this.expired, batch[0].key);
-      return true;
-    }
+    const signal = this.signal;
+    const { client } = this.store.gateway;
+    const deletes = page.map((kv) => ({
+      before: { ...kv, lease: BigInt(kv.lease ?? 0) },
+      after: undefined,
+    }));
+    const plan = await planUndo(client, deletes, { signal });
+    const { applied, conflicts } = await applyRollback(client, plan, { leased: 'include', signal });
+    this.restored += plan.unchanged + applied;
+    // A second plan shows why each of these could not be written.
+    const raced = new Set(conflicts.map(({ keyBytes }) => latin1Of(keyBytes)));
+    const rest = deletes.filter(({ before }) => raced.has(before.key));
+    const late = await planUndo(client, rest, { signal });
+    skip(this.written, [...plan.superseded, ...late.superseded, ...late.changes]);
+    skip(this.expired, [...plan.expired, ...late.expired]);
   }
 }
 
-function putIfAbsent({ key, value, lease }: KeyValue): RequestOp {
-  const requestPut = newPutRequest({ key, value, lease: BigInt(lease ?? 0) });
-  const requestTxn = newTxnRequest({
-    compare: [newCompare({ key, target: CompareTarget.mod, modRevision: 0 })],
-    success: [newRequestOp({ requestPut })],
-  });
-  return newRequestOp({ requestTxn });
-}
-
-function skip(skipped: Skipped, key: string): void {
-  skipped.count += 1;
-  if (skipped.keys.length < SKIPPED_KEYS_MAX) skipped.keys.push(key);
+function skip(skipped: Skipped, changes: readonly RollbackChange[]): void {
+  skipped.count += changes.length;
+  const shown = changes.slice(0, SKIPPED_KEYS_MAX - skipped.keys.length);
+  skipped.keys.push(...shown.map(({ keyBytes }) => latin1Of(keyBytes)));
 }

@@ -35,7 +35,8 @@ const ONE_SHOT = lines(`
   tenant add t | tenant update t | tenant get t | tenant list | tenant add-user t u
   tenant remove-user t u | tenant delete t | incr n | topic publish t m | topic unsubscribe t s
   topic retain t 1 | topic info t | downgrade validate 3.6 | downgrade enable 3.1 | downgrade cancel
-  ls | du | top | doctor | history k | rollback k --rev 2 | unlock l | export | import < keys | copy-v2
+  ls | du | top | doctor | history k | rollback k --rev 2 | undo 2 | unlock l
+  export | import < keys | copy-v2
 `);
 
 /** These run until a signal comes. */

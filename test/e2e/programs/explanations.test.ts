@@ -210,8 +210,7 @@ test('etcdctl says what it did, or what to type', async (t) => {
       (await stdout(`rollback many/ --revision=${revision} ${flags}`)).trimEnd().split('\n');
     await client.kv.txn({ then });
     assert.deepEqual(await linesOf('--yes'), [
-      'delete 101 keys (--list prints each)',
-      '101 to change, 0 skipped, 0 unchanged',
+      '0 to create, 0 to change, 101 to delete, 0 skipped, 0 unchanged',
       `rolled back 101 of 101 keys to revision ${revision}`,
     ]);
     await client.kv.txn({ then });

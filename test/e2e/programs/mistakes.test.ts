@@ -100,7 +100,10 @@ test('rollback --exact leaves the keys that only start with its key', async (t) 
   await kv.put('greeting2', 'hi');
   await kv.delete('greeting');
   assert.match((await rollback('"" --exact')).stderr, /--exact requires a key/);
-  assert.match((await rollback('greeting --exact')).stdout, /^create "greeting"\n1 to change/);
+  assert.match((await rollback('greeting --exact')).stdout, /^create "greeting"\n1 to create/);
   assert.equal(await kv.count({ prefix: 'greeting' }), 2);
-  assert.match((await rollback('greeting')).stdout, /^delete "greeting2"\n1 to change/);
+  assert.match(
+    (await rollback('greeting')).stdout,
+    /^delete "greeting2"\n0 to create, 0 to change, 1 to delete/,
+  );
 });

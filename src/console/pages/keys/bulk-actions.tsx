@@ -2,9 +2,9 @@
 
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { isLeased } from '../../../client/admin/lease-rule.js';
 import {
   applyRollback,
-  isLeased,
   planRollback,
   type RollbackChange,
   type RollbackPlan,

@@ -107,7 +107,7 @@ test('a restored cluster begins a timeline, and an unrelated cluster is refused'
   await otherClient.kv.put('k2', 'not the exact key');
   assert.match(
     await rollback(`--exact --revision=3 --from-backup=${url} --timeline=1`).output(),
-    /^update "k"\n1 to change/,
+    /^update "k"\nnothing was written.*\n0 to create, 1 to change, 0 to delete/,
   );
   assert.equal((await otherClient.kv.get('k'))?.text, 'still writable');
   const { auth, tenant } = otherClient.rpc;

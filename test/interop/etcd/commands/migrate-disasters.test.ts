@@ -202,7 +202,10 @@ test('rollback leaves a held lock alone without consent', async (t) => {
     /nothing was written: 1 of the keys is on a live lease.*--skip-leased.*--include-leased/,
   );
   assert.deepEqual(await contents(), ['', 'new']);
-  assert.match(await ctl(`${rollback} --skip-leased`).output(), /1 to change, 1 skipped/);
+  assert.match(
+    await ctl(`${rollback} --skip-leased`).output(),
+    /1 to change, 0 to delete, 1 skipped/,
+  );
   assert.deepEqual(await contents(), ['', 'old']);
   await ctl(`${rollback} --include-leased`).output();
   assert.deepEqual(await contents(), ['old']);

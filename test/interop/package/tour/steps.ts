@@ -251,5 +251,8 @@ async function assertBackedUp(terminal: Terminal, { etcdctl, url }): Promise<voi
   assert.match(await terminal.run(`etcdutl backup verify ${url} ${BACKUP_KEY}`), /verified/);
   await assert.rejects(terminal.run(`etcdutl backup verify ${url}`), /encrypted/);
   const rollback = `rollback app/ --revision=${revision - 1} --from-backup=${url} ${BACKUP_KEY}`;
-  assert.match(await terminal.run(`${etcdctl} ${rollback}`), /1 to change/);
+  assert.match(
+    await terminal.run(`${etcdctl} ${rollback}`),
+    /0 to create, 1 to change, 0 to delete/,
+  );
 }

@@ -1,10 +1,17 @@
 // Rows of the etcd-ts commands that browse and move data, and hints for commands that do not exist.
 
 import { flag } from '../../../command/flag-row.js';
-import { POINT_FLAGS } from '../../../etcdutl/backup-rows.js';
+import { KEY_FILE, POINT_FLAGS, TIMELINE } from '../../../etcdutl/backup-rows.js';
 import { DU_FLAGS, LS_FLAGS, REVISION } from '../../../keys/key-flags.js';
 import type { CommandRow } from '../command-row.js';
 import { MAKE_MIRROR } from '../tools/commands-tools.js';
+
+const FROM_BACKUP = flag(
+  'from-backup',
+  'string',
+  "Read the old keys from this backup URL, not from the cluster's history",
+);
+const YES = flag('yes', 'bool', 'Write the changes instead of only showing them');
 
 const ROWS: readonly CommandRow[] = [
   {
@@ -58,7 +65,8 @@ const ROWS: readonly CommandRow[] = [
     flags: [
       flag('strict-security', 'bool', 'Count security findings as problems'),
       flag('backup-url', 'string', 'After a quorum loss, compare the survivors with this backup'),
-      ...POINT_FLAGS.filter(({ name }) => name === 'timeline' || name === 'backup-key-file'),
+      TIMELINE,
+      KEY_FILE,
     ],
     load: async () => (await import('./doctor.js')).doctor,
   },
@@ -74,6 +82,19 @@ const ROWS: readonly CommandRow[] = [
     load: async () => (await import('./history.js')).history,
   },
   {
+    name: 'undo',
+    examples: [
+      '  etcdctl undo /config/',
+      '  etcdctl undo 1201 --yes',
+      '  etcdctl undo 1201..3343 /registry/configmaps/ --yes',
+    ].join('\n'),
+    operands: '<prefix> | <revision> [prefix] | <first>..<last> [prefix]',
+    summary:
+      'Reverses one revision or the deletes of several, or lists the last deletes under a prefix',
+    flags: [FROM_BACKUP, TIMELINE, KEY_FILE, YES],
+    load: async () => (await import('./undo.js')).undo,
+  },
+  {
     name: 'rollback',
     examples: '  etcdctl rollback /config/ --revision 1200 --yes',
     operands: '<prefix>',
@@ -81,13 +102,9 @@ const ROWS: readonly CommandRow[] = [
     summary: 'Puts the keys under a prefix, or one key, back to an earlier revision',
     flags: [
       ...POINT_FLAGS,
-      flag(
-        'from-backup',
-        'string',
-        "Read the old keys from this backup URL, not from the cluster's history",
-      ),
+      FROM_BACKUP,
       flag('exact', 'bool', 'Roll back only this key, not every key that starts with it'),
-      flag('yes', 'bool', 'Write the changes instead of only showing them'),
+      YES,
       flag('list', 'bool', 'With --yes, list every change even if there are more than 100'),
       flag('include-leased', 'bool', 'Also change keys on live leases, such as held locks'),
       flag('skip-leased', 'bool', 'Leave keys on live leases as they are'),

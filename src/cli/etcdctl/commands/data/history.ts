@@ -1,15 +1,12 @@
 // `history`: finds the stored versions of a key, or of the keys under a prefix.
 
-import type { Client } from '../../../../client/client.js';
 import { type ReadRange, scanKeys } from '../../../../transfer/key-scan.js';
-import type { KeyValue } from '../../../../wire/gen/mvccpb.js';
 import { badArguments } from '../../../command/failure.js';
-import { type KeyRange, prefixRange } from '../../../keys/key-range.js';
+import { prefixRange } from '../../../keys/key-range.js';
 import { requireFormat } from '../../../keys/key-text.js';
 import type { Invocation } from '../../invocation.js';
 import { versionFormatter } from './version-text.js';
-
-const PROGRESS_EACH_MS = 100;
+import { replayWatch } from './watch-replay.js';
 
 /** Replays a watch, because reads cannot find deletions or the versions before them. */
 export async function history(call: Invocation): Promise<void> {
@@ -31,8 +28,8 @@ export async function history(call: Invocation): Promise<void> {
   let replayed = 0;
   for (let start = 1; replayed < end; ) {
     const [known, base] = [replayed, start];
-    start = await replay(client, { ...range, start, end }, (versions) => {
-      for (const kv of versions) {
+    start = await replayWatch(client, { ...range, startRevision: start }, end, (events) => {
+      for (const kv of events.flatMap((event) => event.kv ?? [])) {
         // The read below has printed the puts of the compaction revision, but not its deletions.
         if (kv.modRevision > (kv.version === 0 ? known : Math.max(known, base)))
           call.out.line(versionText(kv));
@@ -51,26 +48,5 @@ export async function history(call: Invocation): Promise<void> {
       if (kv.modRevision > printed) call.out.line(versionText(kv));
     call.out.flush();
     if (start >= end && !isPrefix && kvs.length > 0) return;
-  }
-}
-
-/** Returns the compaction revision if `start` is before it, and otherwise 0. */
-async function replay(
-  client: Client,
-  { start, end, ...range }: KeyRange & { start: number; end: number },
-  print: (versions: readonly KeyValue[]) => void,
-): Promise<number> {
-  const watch = client.watchResponses({ ...range, startRevision: start });
-  // The server ignores progress requests until the watch has caught up.
-  const timer = setInterval(() => watch.askProgress(), PROGRESS_EACH_MS);
-  try {
-    for await (const { events, header, compactRevision, canceled } of watch) {
-      if (compactRevision > 0) return compactRevision;
-      print(events.flatMap(({ kv }) => kv ?? []));
-      if (!canceled && (events.at(-1)?.kv?.modRevision ?? header?.revision ?? 0) >= end) break;
-    }
-    return 0;
-  } finally {
-    clearInterval(timer);
   }
 }

@@ -37,6 +37,7 @@ const tenants: Source = async ({ rpc }, _, limit) =>
 /** Commands, and the source of each of their operands. */
 const OPERANDS: readonly (readonly [RegExp, ...Source[]])[] = [
   [/^(get|put|del|watch|ls|du|history|rollback|incr)$/, keys],
+  [/^undo$/, keys, keys],
   [/^(move-leader|member (remove|update|promote))$/, members],
   [/^user (get|delete|passwd)$/, users],
   [/^user (grant|revoke)-role$/, users, roles],
