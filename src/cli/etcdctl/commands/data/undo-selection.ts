@@ -53,7 +53,6 @@ export class UndoSelection {
 
   /** A key that was written and deleted again has changed, although it is as absent as before. */
   withoutDeletedLater(plan: UndoPlan): UndoPlan {
-    if (this.deletedLater.size === 0) return plan;
     const isDeleted = ({ keyBytes }: RollbackChange): boolean =>
       this.deletedLater.has(latin1(keyBytes));
     const changes = plan.changes.filter((change) => !isDeleted(change));
