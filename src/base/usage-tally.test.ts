@@ -49,7 +49,7 @@ test('sums and rankings equal a direct computation', () => {
         .filter(({ isLive }) => isLive)
         .sort((a, b) => b.bytes - a.bytes || (a.key < b.key ? -1 : 1))
         .slice(0, query.top)
-        .map(({ key, bytes }) => ({ key, liveBytes: bytes })),
+        .map(({ key, bytes }) => ({ key, liveBytes: bytes, historyBytes: 0 })),
       more: names.size > query.limit,
       incomplete: false,
     });
@@ -66,4 +66,20 @@ test('too many deep directories are reported, and do not hide a shallow one', ()
     prefixes.map(({ prefix, keys }) => `${prefix} ${keys}`),
     ['/late/ 1', '/users/ 40000'],
   );
+});
+
+test('with history, the largest keys include those among many small histories', () => {
+  const tally = new UsageTally({ prefix: '', depth: 0, limit: 0, top: 3, withHistory: true });
+  for (let i = 0; i < 50_000; i++) {
+    tally.add(`/small/${i}`, 100, false);
+    if (i % 50 === 0) tally.add('/hot', 996, false);
+    if (i === 40_000) tally.add('/deleted', 499_992, false);
+  }
+  tally.add('/hot', 6, true);
+  tally.add('/large', 199_994, true);
+  assert.deepEqual(tally.summary().largestKeys, [
+    { key: '/hot', liveBytes: 10, historyBytes: 1_000_000 },
+    { key: '/deleted', liveBytes: 0, historyBytes: 500_000 },
+    { key: '/large', liveBytes: 200_000, historyBytes: 0 },
+  ]);
 });

@@ -1,6 +1,8 @@
 // Sums the sizes of records by directory and finds the largest keys, in bounded memory. Records may
 // arrive in any order. The server uses it for `etcdctl du`, and so does etcdctl against Go etcd.
 
+import { KeyHistories, type KeySize } from './key-histories.js';
+
 /** The largest values of the fields of a KeyUsage request. */
 const USAGE_REQUEST_MAX = { depth: 16, limit: 10_000, top: 100 } as const;
 /** Memory for the directories of one KeyUsage call: about 50,000 of them. */
@@ -11,6 +13,7 @@ export interface UsageQuery {
   readonly depth: number;
   readonly limit: number;
   readonly top: number;
+  readonly withHistory?: boolean;
 }
 
 interface Directory {
@@ -23,7 +26,7 @@ interface Directory {
 export interface UsageSummary {
   readonly total: Directory | undefined;
   readonly prefixes: Directory[];
-  readonly largestKeys: { key: string; liveBytes: number }[];
+  readonly largestKeys: KeySize[];
   readonly more: boolean;
   readonly incomplete: boolean;
 }
@@ -45,6 +48,7 @@ export class UsageTally {
   /** By level, so that many deep directories cannot displace a shallow one. */
   private readonly budgets: number[];
   private readonly largest: Largest;
+  private readonly histories: KeyHistories | undefined;
   private incomplete = false;
 
   constructor(query: UsageQuery) {
@@ -52,12 +56,14 @@ export class UsageTally {
     this.total = emptyDirectory(query.prefix);
     this.budgets = new Array(query.depth).fill(USAGE_DIRECTORY_BYTES_MAX / query.depth);
     this.largest = new Largest(query.top);
+    this.histories = query.withHistory ? new KeyHistories() : undefined;
   }
 
   /** `key` starts with the prefix of the query. */
   add(key: string, valueBytes: number, isLive: boolean): void {
     const bytes = key.length + valueBytes;
     if (isLive) this.largest.add(key, bytes);
+    this.histories?.add(key, bytes, isLive);
     let directory: Directory | undefined = this.total;
     for (let level = 0; directory !== undefined; level++) {
       if (isLive) {
@@ -78,12 +84,19 @@ export class UsageTally {
     return {
       total,
       prefixes: largest.sorted().flatMap(({ name }) => directories.get(name) ?? []),
-      largestKeys: this.largest
-        .sorted()
-        .map(({ name, bytes }) => ({ key: name, liveBytes: bytes })),
+      largestKeys: this.largestKeys(),
       more: directories.size > limit,
       incomplete: this.incomplete,
     };
+  }
+
+  private largestKeys(): KeySize[] {
+    const sizes = new Map(this.histories?.sizes().map((size) => [size.key, size]));
+    for (const { name: key, bytes: liveBytes } of this.largest.sorted())
+      sizes.set(key, { key, liveBytes, historyBytes: sizes.get(key)?.historyBytes ?? 0 });
+    const largest = new Largest(this.query.top);
+    for (const size of sizes.values()) largest.add(size.key, size.liveBytes + size.historyBytes);
+    return largest.sorted().flatMap(({ name }) => sizes.get(name) ?? []);
   }
 
   /** A directory is tracked from its first record or never, so its sums are exact. */

@@ -58,7 +58,8 @@ export class Semaphore extends Recipe {
   private queue(): LockQueue {
     const { space, name } = this;
     return {
-      key: space.key(this.uniqueKey('')),
+      // The console reads the permits from the key, to mark the holders.
+      key: space.key(this.uniqueKey(`permits-${this.permits}-`)),
       prefix: space.key(`${name}/`),
       space,
       capacity: this.permits,

@@ -4,7 +4,7 @@
 // is first found in the list of all keys. If that list is too long, the search takes one
 // LeaseTimeToLive request per lease instead.
 
-import { keyOfText, keyText } from '../format/bytes.js';
+import { keyOfText, keyText, visible } from '../format/bytes.js';
 import { hexOf } from './cluster.js';
 import type { KeyRange } from './key-set.js';
 import { type Lease, readLease, stalestFirst } from './leases.js';
@@ -63,7 +63,7 @@ export class LeaseList {
     const { filter, limit, searchedMax, isQuick, isPoll = false } = query;
     const ids = await this.readIds(signal);
     this.forget(new Set(ids), isPoll);
-    const text = filter.toLowerCase();
+    const text = visible(filter).toLowerCase();
     const isMatch = (key: string): boolean => keyText(key).toLowerCase().includes(text);
     const found = new Set(ids.filter((id) => hexOf(id).padStart(16, '0').includes(text)));
     if (filter) await this.addLeases([rangeOfPrefix(keyOfText(filter))], found, signal);

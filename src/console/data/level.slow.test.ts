@@ -95,3 +95,20 @@ test('folders are passed over, not read, and many at a time', async () => {
     assert.ok(keys.told < 400 && keys.requests <= 16, cost);
   }
 });
+
+test('a level of 15,000 folders loads one page', async () => {
+  for (const keysPerFolder of [1, 4]) {
+    for (const nameOf of [(i) => `ns-${i}`, (i) => ((i * 7919 * 7919) % 1e9).toString(36)]) {
+      const all = Array.from({ length: 15_000 * keysPerFolder }, (_, i) => {
+        return `/${nameOf(i % 15_000)}/${i}`;
+      });
+      const keys = new Keys(all);
+      const level = new Level(keys, '/', undefined);
+      await level.load(signal);
+      const { length } = level.entries;
+      assert.deepEqual(level.entries.map(shown), keys.below('/').slice(0, length));
+      const cost = `${length} entries, ${keys.told} keys, ${keys.requests} requests`;
+      assert.ok(length === 200 && keys.requests <= 25, cost);
+    }
+  }
+});

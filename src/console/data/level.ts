@@ -74,34 +74,45 @@ export class Level {
     return this.hasMore && key.startsWith(this.prefix) && this.spans[0].from <= key;
   }
 
-  /** In order, without a gap. */
+  /** In order, without a gap. A folder's size is known only when the parts behind it are. */
   get entries(): readonly Entry[] {
-    const [next] = this.spans;
-    if (next === undefined) return this.found;
-    const end = this.found.findIndex((entry) => startOf(entry) >= next.from);
+    const end = this.found.findIndex(
+      (entry) =>
+        (this.hasMore && startOf(entry) >= this.spans[0].from) ||
+        this.spans.some(({ behind }) => behind === entry),
+    );
     return end < 0 ? this.found : this.found.slice(0, end);
   }
 
-  /** Adds about so many entries, all as they were at one revision. */
+  /** Adds up to so many entries, all as they were at one revision. */
   async load(signal: AbortSignal, entriesWanted = ENTRIES_AT_ONCE): Promise<void> {
     const entriesMax = this.entries.length + entriesWanted;
     let { at } = this;
-    // Sizes of folders are known when what lies behind them is.
-    while (this.spans.length > 0 && (this.isParted() || this.entries.length < entriesMax)) {
-      const asked = this.spans.slice(0, SPANS_AT_ONCE);
-      const limit = Math.max(2, Math.ceil(this.limit / asked.length));
+    while (this.hasMore && this.entries.length < entriesMax) {
+      // Once enough entries are found, only the gaps before the last of them matter.
+      const last = this.found[entriesMax];
+      const gaps = this.spans.filter(
+        ({ from, behind }) => last === undefined || (behind?.prefix ?? from) <= startOf(last),
+      );
+      const asked = gaps.slice(0, SPANS_AT_ONCE);
+      const limit = Math.max(last ? LIMIT_FIRST : 2, Math.ceil(this.limit / asked.length));
       const ranges = asked.map(({ from, end }) => ({ from, end, limit, keysOnly: true }));
       const answers = await this.source.ranges(ranges, { at, signal });
       at ??= answers[0]?.revision;
-      this.take(asked, answers);
+      this.take(asked, answers, last !== undefined);
     }
+    this.endPage(Math.min(this.entries.length, entriesMax));
   }
 
-  private isParted(): boolean {
-    return this.spans.some(({ behind }) => behind !== undefined);
+  /** Forgets what follows, because the next load reads another revision, whose counts would not fit. */
+  private endPage(length: number): void {
+    const rest = this.found.splice(length, Infinity).slice(0, 1).map(startOf);
+    const [from] = [...rest, ...this.spans.map((span) => span.from)].sort();
+    this.spans = from === undefined ? [] : [{ from, end: endOfPrefix(this.prefix) }];
   }
 
-  private take(asked: readonly Span[], answers: readonly RangeAnswer[]): void {
+  /** With `hasEnough`, the page waits only for its gaps, so the first part is always divided. */
+  private take(asked: readonly Span[], answers: readonly RangeAnswer[], hasEnough: boolean): void {
     const entriesBefore = this.found.length;
     if (entriesBefore === 0) this.count = answers[0]?.count ?? 0;
     const left = asked.flatMap((span, i) => {
@@ -112,8 +123,9 @@ export class Level {
     const rest = this.spans.slice(asked.length);
     const isFew = left.length + rest.length < SPANS_WANTED;
     let spans = left.length + rest.length;
-    const parted = left.flatMap((span) => {
-      if (!isFew || spans >= SPANS_AT_ONCE) return [span];
+    const parted = left.flatMap((span, i) => {
+      const isAwaited = hasEnough && i === 0;
+      if (!isAwaited && (!isFew || spans >= SPANS_AT_ONCE)) return [span];
       const parts = this.part(span);
       spans += parts.length - 1;
       return parts;

@@ -1,19 +1,25 @@
-// Where a lease's keys are in the wait queues of locks and elections. Such a key is NAME/LEASE, with
-// the lease ID in hexadecimal, and the oldest key below NAME/ holds the lock.
+// Where a lease's keys are in the wait queues of locks and elections. The oldest keys below NAME/ hold
+// the lock, and these keys queue:
+//
+//   NAME/LEASE                       a lock or an election; the lease ID is hexadecimal
+//   NAME/read/ID, NAME/write/ID      a read-write lock
+//   NAME/permits-N-ID                a semaphore
 
 import { parseTenantKey } from '../format/tenant-key.js';
 import { hexOf } from './cluster.js';
 import type { Lease } from './leases.js';
-import { rangeOfPrefix, type Store } from './store.js';
+import { type KeyValue, rangeOfPrefix, type Store } from './store.js';
 
 export interface LockPlace {
-  /** 0 for the holder. Undefined beyond the first QUEUE_KEYS_MAX. */
+  /** 0 for a holder. Undefined beyond the first QUEUE_KEYS_MAX. */
   readonly position: number | undefined;
   readonly waiters: number;
 }
 
 const QUEUE_KEYS_MAX = 200;
 const LOCKS_PER_LEASE_MAX = 5;
+const READ_WRITE_KEY = /\/(read|write)\/\d{18,}$/;
+const SEMAPHORE_KEY = /\/permits-(\d+)-\d+$/;
 
 /** By key. A queue that the user may not read is left out. */
 export async function readLockPlaces(
@@ -23,7 +29,7 @@ export async function readLockPlaces(
 ): Promise<Map<string, LockPlace>> {
   const keys = leases
     .flatMap(({ id, keys }) =>
-      keys.filter((key) => isNamedAfter(key, id)).slice(0, LOCKS_PER_LEASE_MAX),
+      keys.filter((key) => isQueued(key, id)).slice(0, LOCKS_PER_LEASE_MAX),
     )
     .filter((key) => store.readable.covers(rangeOfPrefix(queueOf(key))));
   const prefixes = [...new Set(keys.map(queueOf))];
@@ -36,10 +42,24 @@ export async function readLockPlaces(
   for (const key of keys) {
     const { keyValues, count } = queues[prefixes.indexOf(queueOf(key))];
     const at = keyValues.findIndex((one) => one.key === key);
-    if (at >= 0 || count > keyValues.length)
-      places.set(key, { position: at < 0 ? undefined : at, waiters: count - 1 });
+    const holders = Math.min(count, holdersOf(key, keyValues));
+    const position = at < 0 ? undefined : Math.max(0, at + 1 - holders);
+    // Beyond the keys that were read, there may be more holders.
+    if (at >= 0 || (count > keyValues.length && holders < keyValues.length))
+      places.set(key, { position, waiters: count - holders });
   }
   return places;
+}
+
+/** How many of the oldest keys may hold the lock of `key`. */
+function holdersOf(key: string, queue: readonly KeyValue[]): number {
+  if (!READ_WRITE_KEY.test(key)) return Number(SEMAPHORE_KEY.exec(key)?.[1] ?? 1);
+  const writer = queue.findIndex((one) => READ_WRITE_KEY.exec(one.key)?.[1] === 'write');
+  return writer < 0 ? Infinity : Math.max(1, writer);
+}
+
+function isQueued(key: string, leaseId: string): boolean {
+  return READ_WRITE_KEY.test(key) || SEMAPHORE_KEY.test(key) || isNamedAfter(key, leaseId);
 }
 
 /** A tenant knows its lease by another ID than root does (api/tenants/leases.ts). */
@@ -50,5 +70,5 @@ function isNamedAfter(stored: string, leaseId: string): boolean {
 }
 
 function queueOf(key: string): string {
-  return key.slice(0, key.lastIndexOf('/') + 1);
+  return key.slice(0, (READ_WRITE_KEY.exec(key)?.index ?? key.lastIndexOf('/')) + 1);
 }

@@ -30,6 +30,8 @@ const ENDS_WITH_PORT = /:\d{1,5}$/;
 type Pass = typeof PASS_BUDGET & { readonly signal: AbortSignal };
 
 export class ServiceSearch {
+  /** Some keys were listed without reading their values. */
+  hasSkippedValues = false;
   private readonly source: KeySource;
   private readonly prefix: string;
   /** A service stays after its last instance has gone, so that the outage is visible. */
@@ -84,11 +86,14 @@ export class ServiceSearch {
       const pages = await this.source.ranges(ranges, { at: undefined, signal });
       pass.requests--;
       const samples = pages.flatMap(({ keyValues }) =>
-        keyValues.filter((one, i) => isAtFolderEdge(one, i, keyValues) || this.isLikely(one.key)),
+        keyValues.filter((one, i) => isAtFolderEdge(one, i, keyValues) || this.isLikely(one)),
       );
       if (!(await this.sample(samples, pass))) return [...next, ...spans];
       for (const [i, { keyValues, count }] of pages.entries()) {
         pass.keys -= keyValues.length;
+        this.hasSkippedValues ||= keyValues.some(
+          ({ key }) => !this.sampled.has(key) && !this.serviceOf(key),
+        );
         if (count > KEYS_PER_RANGE)
           spans.push(...this.split(next[i], keyValues[KEYS_PER_RANGE - 1].key));
       }
@@ -96,10 +101,14 @@ export class ServiceSearch {
     return spans;
   }
 
-  /** Whether a key is named like an instance, or is directly in the folder that the user entered. */
-  private isLikely(key: string): boolean {
+  /** Whether a key has a lease, is named like an instance, or is directly in the folder that the user entered. */
+  private isLikely({ key, lease }: KeyValue): boolean {
     const folder = foldersOf(key).at(-1);
-    return ENDS_WITH_PORT.test(key) || folder === this.prefix.replace(/([^/])$/, '$1/');
+    return (
+      lease !== undefined ||
+      ENDS_WITH_PORT.test(key) ||
+      folder === this.prefix.replace(/([^/])$/, '$1/')
+    );
   }
 
   /** Reads the values that are new, and returns false if the budget ended that early. */

@@ -77,7 +77,7 @@ export async function readUsage(
   const first = scan.hasMore ? await readScan(gateway, total.path, 1, signal) : scan;
   const outer = partsOf(total, first.prefixes, PARTS_MAX[0], first.hasMore);
   const parts = outer.map((part) => {
-    const large = keys.filter(({ live }) => live >= KEY_SHARE_MIN * totalBytes(part));
+    const large = keys.filter((key) => totalBytes(key) >= KEY_SHARE_MIN * totalBytes(part));
     const inner = part.kind === 'rest' ? large : [...scan.prefixes, ...large];
     const found = partsOf(part, inner, PARTS_MAX[1], true);
     return { ...part, parts: found.some(({ kind }) => kind !== 'rest') ? found : [] };
@@ -96,7 +96,13 @@ async function readScan(
   depth: number,
   signal: AbortSignal,
 ): Promise<Scan> {
-  const request = { prefix: btoa(prefix), depth, limit: PREFIXES_MAX, top: KEYS_MAX };
+  const request = {
+    prefix: btoa(prefix),
+    depth,
+    limit: PREFIXES_MAX,
+    top: KEYS_MAX,
+    with_history: true,
+  };
   const message = await gateway
     .callAt<UsageMessage>(undefined, 'usage/keys', request, signal)
     .catch((error) => {
@@ -118,7 +124,7 @@ function parsePart({ prefix = '', key, keys = '0', live_bytes, history_bytes }: 
     kind: key === undefined ? 'prefix' : 'key',
     path: atob(key ?? prefix),
     label: '',
-    keys: key === undefined ? Number(keys) : 1,
+    keys: key === undefined ? Number(keys) : Number(live_bytes !== undefined),
     live: Number(live_bytes ?? 0),
     history: Number(history_bytes ?? 0),
     parts: [],

@@ -30,6 +30,11 @@ export function keyText(key: string): string {
   return key.replace(/[^ -~]/g, hexEscape);
 }
 
+/** A key for the clipboard or a field: without escapes, unless it is not UTF-8. */
+export function literalKey(key: string): string {
+  return decodeText(bytesOf(key)) ?? keyText(key);
+}
+
 export function visible(text: string): string {
   return text.replace(UNSEEN, (character) => {
     const code = character.codePointAt(0) ?? 0;

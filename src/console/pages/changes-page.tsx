@@ -1,15 +1,16 @@
 // The Changes page: live and past changes under a prefix, newest first, grouped by transaction.
 
 import type { VNode } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
 import type { KeyRange } from '../data/key-set.js';
 import type { ChangeRow, Moment } from '../data/moments.js';
 import { agoText, clockText } from '../data/revision-times.js';
 import { rangeText } from '../data/rights.js';
 import { rangeOfPrefix } from '../data/store.js';
-import { keyOfText, keyText } from '../format/bytes.js';
+import { keyText } from '../format/bytes.js';
 import { countOf, countText } from '../format/quantities.js';
-import { startLog, useChangeLog } from '../ui/change-log.js';
+import { typedKey } from '../format/typed-key.js';
+import { type LogStart, startLog, useChangeLog } from '../ui/change-log.js';
 import { useApp } from '../ui/context.js';
 import { Button, Empty, ErrorText, LiveBadge } from '../ui/controls.js';
 import { useLoad, useVersion } from '../ui/hooks.js';
@@ -37,7 +38,7 @@ export function ChangesPage(): VNode {
           value={draft ?? keyText(place.prefix)}
           onInput={(event) => setDraft(event.currentTarget.value)}
           onChange={(event) => {
-            go({ prefix: keyOfText(event.currentTarget.value) });
+            go({ prefix: typedKey(event.currentTarget.value, place.prefix) });
             setDraft(undefined);
           }}
         />
@@ -82,8 +83,16 @@ function ChangeList({ range, hidesRenewals, hideRenewals }: ListProps): VNode {
   const [isByKey, setByKey] = useState(false);
   const [run, resume] = useVersion();
   const [pausedRun, pause] = useState(-1);
+  const latest = useRef<(LogStart & { readonly run: number }) | undefined>(undefined);
   const start = useLoad(
     async (signal) => {
+      // Pages load again after a reconnect, which must not move a paused list.
+      if (
+        latest.current?.run === pausedRun &&
+        run === pausedRun &&
+        latest.current.log.hidesRenewals === hidesRenewals
+      )
+        return latest.current;
       const { revision } = await store.range({
         from: range.from,
         at: place.at,
@@ -94,6 +103,7 @@ function ChangeList({ range, hidesRenewals, hideRenewals }: ListProps): VNode {
     },
     [run, hidesRenewals],
   );
+  latest.current = start.value;
   const isPaused = start.value?.run === pausedRun;
   const { log, state, footer } = useChangeLog(range, start.value, {
     isPaused,

@@ -7,7 +7,7 @@ import { isDenied } from '../data/gateway.js';
 import { LeaseList } from '../data/lease-list.js';
 import { type Lease, leaseText, readLease, secondsLeft } from '../data/leases.js';
 import { type LockPlace, readLockPlaces } from '../data/lock-places.js';
-import { keyText } from '../format/bytes.js';
+import { literalKey } from '../format/bytes.js';
 import { countOf, countText } from '../format/quantities.js';
 import { type App, type Dialog, useApp } from '../ui/context.js';
 import { Action, Badge, Bar, Button, Empty, Page, Pending, Table } from '../ui/controls.js';
@@ -42,7 +42,7 @@ function Leases(): VNode {
   const list = useMemo(() => new LeaseList(store), [monitor.epoch]);
   const [limit, setLimit] = useState(PAGE_LEASES);
   const [searchedMax, setSearchedMax] = useState(SEARCHED_LEASES);
-  const [typed, setTyped] = useState(keyText(place.key ?? ''));
+  const [typed, setTyped] = useState(literalKey(place.key ?? ''));
   const shownFilter = useRef<string | undefined>(undefined);
   const loaded = useLoad(
     async (signal, isPoll) => {

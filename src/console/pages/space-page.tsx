@@ -120,15 +120,16 @@ function UsageView({ usage }: { usage: Usage }): VNode {
           </Table>
         </Card>
         <Card title="Largest keys">
-          <Table columns={['Key', 'Size']} numeric={['Size']}>
-            {largest.slice(0, LARGEST_KEYS).map(({ path: key, live: bytes }) => (
+          <Table columns={['Key', 'Live', 'History']} numeric={['Live', 'History']}>
+            {largest.slice(0, LARGEST_KEYS).map(({ path: key, live, history }) => (
               <tr key={key}>
                 <td>
                   <a class="mono" href={placeHash({ page: 'keys', prefix, key })}>
                     <KeyName name={key} />
                   </a>
                 </td>
-                <td class="number">{sizeText(bytes)}</td>
+                <td class="number">{sizeText(live)}</td>
+                <td class="number">{sizeText(history)}</td>
               </tr>
             ))}
           </Table>

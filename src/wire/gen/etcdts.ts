@@ -3626,6 +3626,7 @@ export interface KeyUsageRequest {
   depth: number;
   limit: number;
   top: number;
+  withHistory: boolean;
 }
 
 export function newKeyUsageRequest(init?: Partial<KeyUsageRequest>): KeyUsageRequest {
@@ -3635,6 +3636,7 @@ export function newKeyUsageRequest(init?: Partial<KeyUsageRequest>): KeyUsageReq
       depth: 0,
       limit: 0,
       top: 0,
+      withHistory: false,
     };
   }
   return {
@@ -3642,6 +3644,7 @@ export function newKeyUsageRequest(init?: Partial<KeyUsageRequest>): KeyUsageReq
     depth: init.depth ?? 0,
     limit: init.limit ?? 0,
     top: init.top ?? 0,
+    withHistory: init.withHistory ?? false,
   };
 }
 
@@ -3651,10 +3654,15 @@ export function sizeKeyUsageRequest(m: KeyUsageRequest): number {
   if (m.depth !== 0) n += 1 + sizeVarint(m.depth);
   if (m.limit !== 0) n += 1 + sizeVarint(m.limit);
   if (m.top !== 0) n += 1 + sizeVarint(m.top);
+  if (m.withHistory) n += 1 + 1;
   return n;
 }
 
 export function prependKeyUsageRequest(m: KeyUsageRequest, w: Writer): void {
+  if (m.withHistory) {
+    w.byte(m.withHistory ? 1 : 0);
+    w.byte(40);
+  }
   if (m.top !== 0) {
     w.varint(m.top);
     w.byte(32);
@@ -3710,6 +3718,10 @@ export function mergeKeyUsageRequest(m: KeyUsageRequest, r: Reader): void {
       }
       case 32: {
         m.top = r.uint32();
+        break;
+      }
+      case 40: {
+        m.withHistory = r.bool();
         break;
       }
       default:
@@ -3777,6 +3789,21 @@ export const KeyUsageRequestDescription: DescriptionOf<KeyUsageRequest> = /* @__
       jsonName: 'top',
       property: 'top',
       type: 'uint32',
+      kind: 'plain',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 5,
+      name: 'with_history',
+      jsonName: 'withHistory',
+      property: 'withHistory',
+      type: 'bool',
       kind: 'plain',
       repeated: false,
       presence: 'implicit',
@@ -3960,6 +3987,7 @@ export const PrefixUsageDescription: DescriptionOf<PrefixUsage> = /* @__PURE__ *
 export interface KeySize {
   key: string;
   liveBytes: number;
+  historyBytes: number;
 }
 
 export function newKeySize(init?: Partial<KeySize>): KeySize {
@@ -3967,11 +3995,13 @@ export function newKeySize(init?: Partial<KeySize>): KeySize {
     return {
       key: '',
       liveBytes: 0,
+      historyBytes: 0,
     };
   }
   return {
     key: init.key ?? '',
     liveBytes: init.liveBytes ?? 0,
+    historyBytes: init.historyBytes ?? 0,
   };
 }
 
@@ -3979,10 +4009,15 @@ export function sizeKeySize(m: KeySize): number {
   let n = 0;
   if (m.key.length !== 0) n += 1 + sizeBlock(m.key.length);
   if (m.liveBytes !== 0) n += 1 + sizeVarint(m.liveBytes);
+  if (m.historyBytes !== 0) n += 1 + sizeVarint(m.historyBytes);
   return n;
 }
 
 export function prependKeySize(m: KeySize, w: Writer): void {
+  if (m.historyBytes !== 0) {
+    w.varint(m.historyBytes);
+    w.byte(24);
+  }
   if (m.liveBytes !== 0) {
     w.varint(m.liveBytes);
     w.byte(16);
@@ -4024,6 +4059,10 @@ export function mergeKeySize(m: KeySize, r: Reader): void {
         m.liveBytes = r.counter();
         break;
       }
+      case 24: {
+        m.historyBytes = r.counter();
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -4058,6 +4097,21 @@ export const KeySizeDescription: DescriptionOf<KeySize> = /* @__PURE__ */ descri
       name: 'live_bytes',
       jsonName: 'liveBytes',
       property: 'liveBytes',
+      type: 'int64',
+      kind: 'counter',
+      repeated: false,
+      presence: 'implicit',
+      presenceBit: 0,
+      oneof: undefined,
+      message: undefined,
+      enumeration: undefined,
+      since: undefined,
+    },
+    {
+      number: 3,
+      name: 'history_bytes',
+      jsonName: 'historyBytes',
+      property: 'historyBytes',
       type: 'int64',
       kind: 'counter',
       repeated: false,

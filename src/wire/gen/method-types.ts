@@ -63,7 +63,7 @@ export interface MethodTypes {
   'Tenant.TenantAddReader': { kind: 'unary'; request: etcdts.TenantUserRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'user' };
   'Tenant.TenantRestore': { kind: 'unary'; request: etcdts.TenantRestoreRequest; response: etcdts.TenantResponse; takesKeys: false; returnsKeys: false; field: 'name' | 'max_bytes' | 'max_keys' | 'max_rps' | 'tenant_id' };
   'Traffic.Top': { kind: 'unary'; request: etcdts.TopRequest; response: etcdts.TopResponse; takesKeys: false; returnsKeys: true; field: 'window_seconds' };
-  'Usage.KeyUsage': { kind: 'unary'; request: etcdts.KeyUsageRequest; response: etcdts.KeyUsageResponse; takesKeys: true; returnsKeys: true; field: 'prefix' | 'depth' | 'limit' | 'top' };
+  'Usage.KeyUsage': { kind: 'unary'; request: etcdts.KeyUsageRequest; response: etcdts.KeyUsageResponse; takesKeys: true; returnsKeys: true; field: 'prefix' | 'depth' | 'limit' | 'top' | 'with_history' };
   'Health.Check': { kind: 'unary'; request: health.HealthCheckRequest; response: health.HealthCheckResponse; takesKeys: false; returnsKeys: false; field: 'service' };
   'Health.Watch': { kind: 'server-stream'; request: health.HealthCheckRequest; response: health.HealthCheckResponse; takesKeys: false; returnsKeys: false; field: 'service' };
   'Health.List': { kind: 'unary'; request: health.HealthListRequest; response: health.HealthListResponse; takesKeys: false; returnsKeys: false; field: never };

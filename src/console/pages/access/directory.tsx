@@ -77,7 +77,7 @@ export function Directory<Details>({
         <Table columns={[noun, ...columns, 'Actions']} isStacked>
           {rows.value?.map(({ name, details }) => (
             <tr key={name}>
-              <th scope="row">{visible(name)}</th>
+              <th scope="row">{nameText(name)}</th>
               {cells(name, details)}
             </tr>
           ))}
@@ -104,6 +104,11 @@ export function calling(
   };
 }
 
+/** Also shows a space at either end. */
+function nameText(name: string): string {
+  return visible(name).replace(/^ | $/g, '\\x20');
+}
+
 export function optionsOf(names: readonly string[]): [string, string][] {
-  return names.map((name) => [name, visible(name)]);
+  return names.map((name) => [name, nameText(name)]);
 }

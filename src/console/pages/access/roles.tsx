@@ -22,7 +22,12 @@ export function Roles({ names }: { names: Names }): VNode {
     title: 'Add a role',
     body: <Field label="Name" name="name" required />,
     verb: 'Add role',
-    run: calling(gateway, 'auth/role/add', (form) => ({ name: form.text('name') }), 'Role added.'),
+    run: calling(
+      gateway,
+      'auth/role/add',
+      (form) => ({ name: form.text('name').trim() }),
+      'Role added.',
+    ),
   });
   return (
     <Directory

@@ -16,6 +16,7 @@ const LIMITS = [
   { field: 'max_rps', label: 'Maximum requests per second on each member', unit: 1 },
 ] as const;
 const NO_LIMIT = -1;
+const LIMIT_MAX = 1e15;
 
 interface Tenant extends Partial<Record<(typeof LIMITS)[number]['field'], string>> {
   readonly name: string;
@@ -34,6 +35,7 @@ function limitFields(tenant?: Tenant): VNode[] {
       name={field}
       type="number"
       min={1 / unit}
+      max={LIMIT_MAX / unit}
       step={unit === 1 ? 1 : 'any'}
       placeholder="Unlimited"
       defaultValue={Number(tenant?.[field]) / unit || undefined}
@@ -70,7 +72,7 @@ export function Tenants({
     run: calling(
       gateway,
       'tenant/add',
-      (form) => ({ name: form.text('name'), ...limitsOf(form) }),
+      (form) => ({ name: form.text('name').trim(), ...limitsOf(form) }),
       'Tenant added.',
     ),
   });

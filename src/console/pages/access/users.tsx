@@ -31,7 +31,7 @@ export function passwordOf(form: Form): string {
 export function Users({ names }: { names: Names }): VNode {
   const { gateway } = useApp();
   const request = (form: Form): object => ({
-    name: form.text('name'),
+    name: form.text('name').trim(),
     ...(form.text('external')
       ? { options: { no_password: true } }
       : { password: passwordOf(form) }),

@@ -3,7 +3,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { grantLease } from '../../data/leases.js';
-import type { KeyValue } from '../../data/store.js';
+import type { KeyValue, WriteResult } from '../../data/store.js';
 import { encodeText, keyText } from '../../format/bytes.js';
 import { indentJson } from '../../format/json-text.js';
 import { typedKey } from '../../format/typed-key.js';
@@ -43,16 +43,27 @@ export function whyNotEditable(value: Uint8Array): string {
   return kind ? `Use kubectl to edit this ${kind}.` : 'Binary values cannot be edited here.';
 }
 
-function conflictText(isNew: boolean, current: KeyValue | undefined): string {
-  if (current === undefined) return 'Another client deleted this key. Nothing was written.';
+function conflictText({ seen }: Draft, isNew: boolean, current: KeyValue | undefined): string {
+  if (current === undefined) {
+    return seen?.lease
+      ? 'This key was deleted, or its lease has ended. Nothing was written. A put now creates a key that never expires.'
+      : 'Another client deleted this key. Nothing was written.';
+  }
   const cause = isNew ? 'This key already exists' : 'Another client modified this key';
-  return `${cause}. Nothing was written; the diff below is against its current value.`;
+  const diff =
+    current.value.length <= DIFF_BYTES_MAX
+      ? 'the diff below is against its current value'
+      : 'its current value is too large for a diff, so review it in another tab';
+  const lease = isNew && current.lease ? ' It has a lease, which a TTL would replace.' : '';
+  return `${cause}. Nothing was written; ${diff}.${lease}`;
 }
 
 export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
   const { store, gateway, session, monitor, isDirty, guard } = useApp();
   const form = useRef<HTMLFormElement>(null);
   const task = useTask<void>();
+  /** The texts of the puts that failed. One may have been applied, with its response lost. */
+  const unconfirmed = useRef(new Set<string | undefined>());
   const [name, setName] = useState(keyText(draft.key));
   const [text, setText] = useState(draft.text);
   const [conflict, setConflict] = useState<{ key: string; current?: KeyValue } | undefined>(
@@ -75,15 +86,22 @@ export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
     };
   }, [text, key]);
 
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    if (isDisabled) return;
-    const ttl = Number(new FormData(event.currentTarget as HTMLFormElement).get('ttl'));
+  const put = (): void => {
+    if (isDisabled || !form.current?.reportValidity()) return;
+    const ttl = Number(new FormData(form.current).get('ttl'));
     task.start(async (signal) => {
       if (!session.writable.covers({ from: key }))
         throw new Error('You have no write permission for this key.');
       const lease = ttl > 0 ? await grantLease(gateway, ttl) : undefined;
-      const result = await store.write({ key, value, seen, lease });
+      const write = (expected: KeyValue | undefined): Promise<WriteResult> =>
+        store.write({ key, value, seen: expected, lease }).catch((error) => {
+          unconfirmed.current.add(text);
+          throw error;
+        });
+      let result = await write(seen);
+      const current = result.kind === 'conflict' ? result.current : undefined;
+      if (current && unconfirmed.current.has(plainText(current.value)))
+        result = await write(current);
       if (result.kind === 'conflict') {
         if (lease !== undefined) await gateway.call('lease/revoke', { ID: lease });
         setConflict({ key, current: result.current });
@@ -93,6 +111,11 @@ export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
         monitor.refresh();
       }
     });
+  };
+  // Only a separate click overwrites, not a repeated key or the second half of a double click.
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    if (!isConflict) put();
   };
   const submitOnShortcut = (event: KeyboardEvent): void => {
     if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
@@ -123,7 +146,7 @@ export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
       )}
       {isConflict && (
         <p class="warning" role="alert">
-          {conflictText(isNew, seen)}
+          {conflictText(draft, isNew, seen)}
         </p>
       )}
       <CodeEditor text={text} onInput={setText} />
@@ -131,9 +154,19 @@ export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
         <Diff before={seen.value} after={value} />
       )}
       <div class="actions">
-        <button type="submit" class="main" title="Ctrl+Enter" disabled={isDisabled}>
-          {isConflict ? 'Put and overwrite' : isNew ? 'Put new key' : 'Put'}
-        </button>
+        {isConflict ? (
+          <Button
+            class="danger"
+            disabled={isDisabled}
+            onClick={({ detail }) => detail > 1 || put()}
+          >
+            {seen === undefined && draft.seen?.lease ? 'Put without a lease' : 'Put and overwrite'}
+          </Button>
+        ) : (
+          <button type="submit" class="main" title="Ctrl+Enter" disabled={isDisabled}>
+            {isNew ? 'Put new key' : 'Put'}
+          </button>
+        )}
         <Button data-close onClick={() => guard(() => onEnd())}>
           Cancel
         </Button>

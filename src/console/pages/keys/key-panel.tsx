@@ -6,7 +6,7 @@ import { hexOf } from '../../data/cluster.js';
 import { leaseText, readLease } from '../../data/leases.js';
 import { agoText, clockText } from '../../data/revision-times.js';
 import type { KeyValue } from '../../data/store.js';
-import { inOrder, keyText } from '../../format/bytes.js';
+import { inOrder, keyText, literalKey } from '../../format/bytes.js';
 import { countText, sizeText } from '../../format/quantities.js';
 import { FORMAT_NAMES, type Format, plainText, valueTexts } from '../../format/value-text.js';
 import { startLog, useChangeLog } from '../../ui/change-log.js';
@@ -86,7 +86,7 @@ export function KeyPanel({
         <h2 class="mono">
           <KeyName name={name} />
         </h2>
-        <CopyButton label="Copy name" text={keyText(name)} />
+        <CopyButton label="Copy name" text={literalKey(name)} />
         {start.value && place.at === undefined && <LiveBadge state={changes.state} />}
         <a class="button" href={link({ key: undefined, change: undefined })} title="Esc" data-close>
           Close

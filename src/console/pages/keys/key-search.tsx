@@ -27,6 +27,13 @@ interface Progress {
   readonly total: number;
 }
 
+interface Query {
+  /** Keys are searched as they are shown, with escapes. */
+  readonly keyPattern: RegExp;
+  readonly valuePattern: RegExp;
+  readonly keysOnly: boolean;
+}
+
 const MATCHES_MAX = 500;
 const CONTEXT_CHARACTERS = 30;
 const UTF8 = new TextDecoder();
@@ -42,12 +49,16 @@ function excerptOf(text: string, pattern: RegExp, context: number): Excerpt | un
   ];
 }
 
-function matchOf({ key, value }: KeyValue, pattern: RegExp): Match[] {
-  const inKey = excerptOf(keyLabel(key).text, pattern, Infinity);
+function patternOf(text: string): RegExp {
+  return new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
+}
+
+function matchOf({ key, value }: KeyValue, { keyPattern, valuePattern }: Query): Match[] {
+  const inKey = excerptOf(keyLabel(key).text, keyPattern, Infinity);
   const inValue =
-    value.length > 0 ? excerptOf(UTF8.decode(value), pattern, CONTEXT_CHARACTERS) : undefined;
+    value.length > 0 ? excerptOf(UTF8.decode(value), valuePattern, CONTEXT_CHARACTERS) : undefined;
   // The stored prefix of a tenant's key is not shown, but can match too.
-  if (!inKey && !inValue && !pattern.test(keyText(key))) return [];
+  if (!inKey && !inValue && !keyPattern.test(keyText(key))) return [];
   return [{ key, inKey, inValue: inValue && !isSecret(value) ? inValue : undefined }];
 }
 
@@ -71,10 +82,11 @@ function statusText({ matches, scanned, total }: Progress, isBusy: boolean): str
 }
 
 export function KeySearch(): VNode {
-  const { store, place, link } = useApp();
+  const { store, place, link, monitor } = useApp();
   const form = useRef<HTMLFormElement>(null);
   const task = useTask<void>();
   const [progress, setProgress] = useState<Progress | undefined>(undefined);
+  const [query, setQuery] = useState<Query | undefined>(undefined);
   useLayoutEffect(() => {
     if (!document.activeElement?.matches('input')) form.current?.querySelector('input')?.focus();
   }, []);
@@ -82,11 +94,15 @@ export function KeySearch(): VNode {
   const search = (event: SubmitEvent): void => {
     event.preventDefault();
     const data = new FormData(event.currentTarget as HTMLFormElement);
-    const pattern = new RegExp(
-      String(data.get('text')).replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'),
-      'i',
-    );
-    const range = { ...rangeOfPrefix(place.prefix), at: place.at, keysOnly: !data.has('values') };
+    const text = String(data.get('text'));
+    const keysOnly = !data.has('values');
+    setQuery({ keyPattern: patternOf(visible(text)), valuePattern: patternOf(text), keysOnly });
+  };
+
+  // It runs again after each action, which may have changed the matches.
+  useLayoutEffect(() => {
+    if (query === undefined) return;
+    const range = { ...rangeOfPrefix(place.prefix), at: place.at, keysOnly: query.keysOnly };
     setProgress(undefined);
     task.start(async (signal) => {
       const matches: Match[] = [];
@@ -95,12 +111,12 @@ export function KeySearch(): VNode {
         signal.throwIfAborted();
         const total = scanned + count;
         scanned += keyValues.length;
-        matches.push(...keyValues.flatMap((keyValue) => matchOf(keyValue, pattern)));
+        matches.push(...keyValues.flatMap((keyValue) => matchOf(keyValue, query)));
         setProgress({ matches, scanned, total });
         if (matches.length > MATCHES_MAX) return;
       }
     });
-  };
+  }, [query, monitor.epoch]);
   return (
     <>
       <form ref={form} class="row finder" onSubmit={search}>

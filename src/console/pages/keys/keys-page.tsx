@@ -3,9 +3,9 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { rangeOfPrefix } from '../../data/store.js';
-import { keyOfText, keyText } from '../../format/bytes.js';
 import { isWritable, useApp } from '../../ui/context.js';
 import { Action, Button, Empty } from '../../ui/controls.js';
+import { PrefixFilter } from '../../ui/prefix-filter.js';
 import { deletePrefix, exportPrefix, importFile, rollBack } from './bulk-actions.js';
 import { type Draft, KeyEditor } from './key-editor.js';
 import { enterList, KeyList } from './key-list.js';
@@ -49,16 +49,9 @@ export function KeysPage(): VNode {
                 ↑ Up
               </a>
             )}
-            <input
-              class="search"
-              type="search"
+            <PrefixFilter
               aria-label="Filter by key prefix"
               placeholder="Filter by key prefix  ( / )"
-              spellcheck={false}
-              autocapitalize="off"
-              autocomplete="off"
-              value={keyText(prefix)}
-              onInput={(event) => go({ prefix: keyOfText(event.currentTarget.value) }, true)}
               onKeyDown={enterList}
             />
             {mayWrite && (

@@ -10,7 +10,7 @@ import { type LiveState, useFollow, useLoad, useVersion } from '../../ui/hooks.j
 type Step = (signal: AbortSignal) => Promise<void> | void;
 
 export interface Listing {
-  /** The previous place's tree, until the current one has loaded. */
+  /** That of the previous revision, until the same prefix has loaded at the current one. */
   readonly tree: KeyTree;
   readonly previews: Previews;
   readonly error: string;
@@ -118,7 +118,8 @@ export function useKeyTree(): Listing {
   });
 
   const shown = useRef(tree);
-  if (tree.top !== undefined || error !== '') shown.current = tree;
+  if (tree.top !== undefined || error !== '' || shown.current.prefix !== prefix)
+    shown.current = tree;
   return {
     tree: shown.current,
     previews,

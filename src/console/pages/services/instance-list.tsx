@@ -4,6 +4,7 @@ import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { type Lease, leaseText, readLease, secondsLeft, stalestFirst } from '../../data/leases.js';
 import { type Instance, ServiceInstances } from '../../data/service-instances.js';
+import { rangeOfPrefix } from '../../data/store.js';
 import { keyOfText, keyText } from '../../format/bytes.js';
 import { countOf } from '../../format/quantities.js';
 import { useApp } from '../../ui/context.js';
@@ -18,7 +19,7 @@ const LEASES_PER_POLL = 4;
 const LABELS_SHOWN = 20;
 
 export function InstanceList({ title, prefix }: { title: VNode; prefix: string }): VNode {
-  const { store, place } = useApp();
+  const { store, place, session } = useApp();
   const reader = useMemo(() => new ServiceInstances(store), []);
   const loaded = useLoad(
     (signal) => reader.refresh([prefix], place.prefix, signal).then(() => reader.services),
@@ -26,7 +27,8 @@ export function InstanceList({ title, prefix }: { title: VNode; prefix: string }
     POLL_MS,
   );
   const [offset, setOffset] = useState(0);
-  const service = loaded.value?.find((one) => one.prefix === prefix);
+  const isReadable = session.readable.clip(rangeOfPrefix(prefix)).length > 0;
+  const service = loaded.value?.find((one) => isReadable && one.prefix === prefix);
   const nested = loaded.value?.filter((one) => one.prefix > prefix && one.instances[0]) ?? [];
   const page = pageOf(service?.instances ?? [], { offset, size: PAGE_INSTANCES });
   const actions = (
@@ -40,7 +42,7 @@ export function InstanceList({ title, prefix }: { title: VNode; prefix: string }
   return (
     <Page title={title} actions={actions}>
       <Pending of={loaded} />
-      {place.prefix.length > prefix.length && (
+      {place.prefix !== prefix && place.prefix.startsWith(prefix) && (
         <p class="quiet">Only the keys under {keyText(place.prefix)} are shown.</p>
       )}
       {nested.length > 0 && (
@@ -48,6 +50,9 @@ export function InstanceList({ title, prefix }: { title: VNode; prefix: string }
           A client that resolves this name also gets the instances of{' '}
           {countOf(nested.length, 'service')} under it.
         </p>
+      )}
+      {!isReadable && (
+        <Empty title="No readable keys">Your roles have no read permission for this service.</Empty>
       )}
       {service && page.total === 0 && (
         <Empty title="No instances">An instance is removed when its lease expires.</Empty>

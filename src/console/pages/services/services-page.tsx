@@ -4,17 +4,19 @@ import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { type Service, ServiceInstances } from '../../data/service-instances.js';
 import { ServiceSearch } from '../../data/service-search.js';
+import { rangeOfPrefix, type Store } from '../../data/store.js';
 import { keyText } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
-import { typedKey } from '../../format/typed-key.js';
 import { useApp } from '../../ui/context.js';
-import { Button, Empty, ErrorText, Page, Pending, Table } from '../../ui/controls.js';
+import { Button, Empty, ErrorText, Page, Table } from '../../ui/controls.js';
 import { useLoad, useTask } from '../../ui/hooks.js';
 import { KeyName } from '../../ui/key-name.js';
+import { PrefixFilter } from '../../ui/prefix-filter.js';
 import { InstanceList } from './instance-list.js';
 import { cellText, InstanceCount, Labels, Pager, pageOf } from './service-cells.js';
 
 interface Directory {
+  readonly prefix: string;
   readonly search: ServiceSearch;
   readonly instances: ServiceInstances;
 }
@@ -24,14 +26,20 @@ const INSTANCES_POLL_MS = 2000;
 const SEARCH_POLL_MS = { complete: 5000, partial: 30_000 };
 const LABELS_SHOWN = 3;
 
+function newDirectory(store: Store, prefix: string): Directory {
+  return {
+    prefix,
+    search: new ServiceSearch(store, prefix),
+    instances: new ServiceInstances(store),
+  };
+}
+
 export function ServicesPage(): VNode {
-  const { store, place, go, link } = useApp();
+  const { store, place, link } = useApp();
   const { prefix, key: service } = place;
-  // It outlasts a visit to one service.
-  const directory = useMemo(
-    () => ({ search: new ServiceSearch(store, prefix), instances: new ServiceInstances(store) }),
-    [prefix],
-  );
+  // They outlast a visit to one service.
+  const whole = useMemo(() => newDirectory(store, ''), []);
+  const under = useMemo(() => (prefix ? newDirectory(store, prefix) : undefined), [prefix]);
   if (service) {
     const title = (
       <span class="service-title">
@@ -41,57 +49,82 @@ export function ServicesPage(): VNode {
     );
     return <InstanceList key={`${prefix} ${service}`} title={title} prefix={service} />;
   }
-  const filter = (
-    <input
-      class="search"
-      type="search"
-      aria-label="Filter by key prefix"
-      placeholder="Filter by key prefix"
-      spellcheck={false}
-      autocapitalize="off"
-      value={keyText(prefix)}
-      onInput={(event) => go({ prefix: typedKey(event.currentTarget.value, prefix) }, true)}
-    />
-  );
+  const label = 'Filter by name or key prefix';
   return (
-    <Page title="Services" actions={filter}>
-      <ServiceList key={prefix} prefix={prefix} directory={directory} />
+    <Page title="Services" actions={<PrefixFilter aria-label={label} placeholder={label} />}>
+      <ServiceList whole={whole} under={under} />
     </Page>
   );
 }
 
-function ServiceList({ prefix, directory }: { prefix: string; directory: Directory }): VNode {
-  const { search, instances } = directory;
-  const pollMs = search.hasMore ? SEARCH_POLL_MS.partial : SEARCH_POLL_MS.complete;
-  const searched = useLoad((signal) => search.refresh(signal).then(() => true), [], pollMs);
-  const more = useTask<void>();
+/** Keeps a directory current. */
+function useDirectory(
+  directory: Directory | undefined,
+  isSearchingMore: boolean,
+): { readonly error: string; readonly isLoaded: boolean } {
+  const pollMs = directory?.search.hasMore ? SEARCH_POLL_MS.partial : SEARCH_POLL_MS.complete;
+  const searched = useLoad(
+    async (signal) => directory?.search.refresh(signal).then(() => directory),
+    [directory],
+    pollMs,
+  );
   const loaded = useLoad(
-    (signal) => instances.refresh(search.services, prefix, signal).then(() => searched.value),
-    [searched.value, more.isBusy],
+    async (signal) => {
+      await directory?.instances.refresh(directory.search.services, directory.prefix, signal);
+      return searched.value;
+    },
+    [directory, searched.value, isSearchingMore],
     INSTANCES_POLL_MS,
   );
-  const { services = [] } = instances;
-  const isPartial = search.hasMore || services.some((service) => service.isPartial);
+  return { error: searched.error || loaded.error, isLoaded: loaded.value === directory };
+}
+
+/** The services under the filter as a prefix, and the others that have it in their name. */
+function servicesOf(whole: Directory, under: Directory | undefined): Service[] {
+  const text = keyText(under?.prefix ?? '').toLowerCase();
+  const named = whole.instances.services?.filter(({ prefix }) =>
+    keyText(prefix).toLowerCase().includes(text),
+  );
+  const all = [...(named ?? []), ...(under?.instances.services ?? [])];
+  const byPrefix = new Map(all.map((service) => [service.prefix, service]));
+  return [...byPrefix.values()].sort((a, b) => (a.prefix < b.prefix ? -1 : 1));
+}
+
+/** `under` searches the filter as a prefix, so it also finds what the search of `whole` left out. */
+function ServiceList({ whole, under }: { whole: Directory; under: Directory | undefined }): VNode {
+  const { session } = useApp();
+  const more = useTask<void>();
+  const states = [useDirectory(whole, more.isBusy), useDirectory(under, more.isBusy)];
+  const error = more.error || states[0].error || states[1].error;
+  const isLoaded = states.every((state) => state.isLoaded);
+  const services = servicesOf(whole, under).filter(
+    ({ prefix }) => session.readable.clip(rangeOfPrefix(prefix)).length > 0,
+  );
+  const searches = (under ? [under, whole] : [whole]).map(({ search }) => search);
+  const unfinished = searches.find(({ hasMore }) => hasMore);
+  const isPartial =
+    searches.some(({ hasMore, hasSkippedValues }) => hasMore || hasSkippedValues) ||
+    services.some((service) => service.isPartial);
   return (
     <>
       {isPartial && (
         <p class="quiet">
           Only a part of the keys was searched. If a service is missing, enter its prefix.{' '}
-          {search.hasMore && (
+          {unfinished && (
             <Button
               disabled={more.isBusy}
-              onClick={() => more.start((signal) => search.searchMore(signal))}
+              onClick={() => more.start((signal) => unfinished.searchMore(signal))}
             >
               Search more
             </Button>
           )}
         </p>
       )}
-      <ErrorText>{more.error || searched.error || loaded.error}</ErrorText>
-      {services.length > 0 && <ServiceTable services={services} />}
-      {services.length === 0 && !searched.error && !loaded.error && <Pending of={loaded} />}
-      {services.length === 0 && search.services.length === 0 && loaded.value && (
-        <Empty title={`No services found${prefix && ` under ${keyText(prefix)}`}`}>
+      <ErrorText>{error}</ErrorText>
+      {services.length > 0 && <ServiceTable key={under} services={services} />}
+      {services.length === 0 && !error && !isLoaded && <p class="quiet loading">Loading…</p>}
+      {services.length === 0 && isLoaded && (
+        <Empty title={`No services found${under ? ` for ${keyText(under.prefix)}` : ''}`}>
           An instance is a key <code>NAME/ID</code> with a value such as{' '}
           <code>{'{"Addr":"10.0.0.1:80"}'}</code>. Go's <code>naming/endpoints</code> and the client
           library's <code>service(name).register()</code> write these keys.
