@@ -61,7 +61,7 @@ function Console(): VNode {
   const { text, undo } = typeof notice === 'string' ? { text: notice, undo: undefined } : notice;
   const [dialog, setDialog] = useState<Dialog | undefined>(undefined);
   const open = (next: Dialog): void => {
-    if (undo === undefined || undo === next) notify('');
+    if (undo === undefined) notify('');
     setDialog(next);
   };
   const router = useRouter(session?.isRoot === false ? 'keys' : 'overview', open);

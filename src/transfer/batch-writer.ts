@@ -52,6 +52,13 @@ export function sizeOf(changes: readonly Omit<Change, 'lease'>[]): number {
   return changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
 }
 
+export function tooLargeError(change: Omit<Change, 'lease'>): TransferError {
+  return new TransferError(
+    `key ${quoteKey(change.key)} is too large to write (${sizeOf([change])} bytes with its value); ` +
+      'raise --max-request-bytes on the destination and on etcdctl',
+  );
+}
+
 function operationOf({ key, value, lease = 0n }: Change): RequestOp {
   return value === undefined
     ? newRequestOp({ requestDeleteRange: newDeleteRangeRequest({ key }) })
@@ -144,10 +151,7 @@ export class BatchWriter {
       }
       if (!isTooLarge(error) || changes.length === 0) throw error;
       if (changes.length > 1) return false;
-      throw new TransferError(
-        `key ${quoteKey(changes[0].key)} is too large to write (${sizeOf(changes)} bytes with its value); ` +
-          'raise --max-request-bytes on the destination and on etcdctl',
-      );
+      throw tooLargeError(changes[0]);
     }
   }
 

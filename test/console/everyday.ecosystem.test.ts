@@ -204,6 +204,7 @@ const CASES = {
     await page.logIn('root', PASSWORD);
     await page.click('.user', 'root');
     await page.logIn('reports', PASSWORD);
+    await page.go('#access');
     await page.read('main', 'Your access');
     await page.read('td', 'shop, read-only');
     await page.click('.user');

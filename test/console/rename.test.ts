@@ -102,7 +102,7 @@ test('rename and copy', async (t) => {
       planned.keys.map(({ isLeased }) => isLeased),
       [true, false],
     );
-    await apply(planned, { overwrites: true });
+    await apply(planned, { overwrites: true, overwritesLeased: true });
     assert.equal((await store.get('b/leased')).lease, '7');
     const skipped = ['b/leased: has a lease'];
     assert.deepEqual(await apply(plan('b/', 'c/', { isCopy: true })), { ...complete(1), skipped });

@@ -13,7 +13,7 @@ import type { KeyValue } from '../calls/key-value.js';
 import type { Keys } from '../calls/keys.js';
 import { deleteRequest, get, type Operation, putRequest } from '../calls/operations.js';
 import type { Condition } from '../keyspace/txn.js';
-import { batches, exceedsLimit, isTooLarge, writeInHalves } from './batches.js';
+import { batches, exceedsLimit, exceedsQuota, isTooLarge, writeInHalves } from './batches.js';
 import { mergeKeys, type Pages } from './key-merge.js';
 import { isLeased, separateExpired } from './lease-rule.js';
 
@@ -95,29 +95,39 @@ export async function applyRollback(
       `the rollback would change ${plan.changes.length - changes.length} keys on live leases; set options.leased to 'include' or 'skip'`,
     );
   }
-  const conflicts: RollbackChange[] = [];
+  const conflicts = new Set<RollbackChange>();
   const oversized: RollbackChange[] = [];
   let done = 0;
   const write = (batch: readonly RollbackChange[]): Promise<void> =>
     writeInHalves(batch, async (part) => {
       const outcome = await tryWrite(scope, part, request);
       if (typeof outcome === 'number') onWrite?.(outcome);
-      if (outcome === 'conflict') conflicts.push(...part);
+      if (outcome === 'conflict') conflicts.add(part[0]);
       if (outcome === 'oversized') oversized.push(...part);
       return outcome !== 'split';
     });
-  for (const batch of batches(changes, BATCH, sizeOf)) {
-    const parts = batch.some(isKubernetesObject) ? batch.map((change) => [change]) : [batch];
-    while (parts.length > 0) await Promise.all(parts.splice(0, PARALLEL_WRITES).map(write));
-    done += batch.length;
-    onProgress?.(done);
-  }
+  const writeAll = async (all: readonly RollbackChange[]): Promise<void> => {
+    for (const batch of batches(all, BATCH, sizeOf)) {
+      const parts = batch.some(isKubernetesObject) ? batch.map((change) => [change]) : [batch];
+      while (parts.length > 0) await Promise.all(parts.splice(0, PARALLEL_WRITES).map(write));
+      done += batch.length;
+      onProgress?.(done);
+    }
+  };
+  await writeAll(changes).catch(async (error) => {
+    if (!exceedsQuota(error)) throw error;
+    // A tenant's quota gives a transaction no credit for its deletes, so they go first.
+    const rest = changes.slice(done);
+    const deletes = rest.filter(({ action }) => action === 'delete');
+    await writeAll(deletes);
+    await writeAll(rest.filter(({ action }) => action !== 'delete'));
+  });
   if (oversized.length > 0) {
     throw invalidArgument(
       `${oversized.length} of the keys, such as ${JSON.stringify(oversized[0].key)}, cannot be written within --max-request-bytes; raise that limit`,
     );
   }
-  return { applied: done - conflicts.length, conflicts };
+  return { applied: done - conflicts.size, conflicts: [...conflicts] };
 }
 
 export function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {

@@ -54,8 +54,9 @@ export class Monitor {
 
   /** The reload leaves nothing of the user's in the page, its title or its address. */
   logOut(): void {
-    this.store.gateway.setLogin(undefined);
-    history.replaceState(null, '', location.pathname);
+    const { gateway } = this.store;
+    gateway.setLogin(undefined);
+    history.replaceState({ prefersToken: gateway.prefersToken }, '', location.pathname);
     location.reload();
   }
 

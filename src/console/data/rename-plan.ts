@@ -24,6 +24,7 @@ export interface PlannedKey {
   /** The target's mod revision, or 0 if it does not exist. */
   readonly targetRevision: number;
   readonly isLeased: boolean;
+  readonly isTargetLeased: boolean;
 }
 
 export interface RenamePlan extends RenameRequest {
@@ -42,12 +43,19 @@ export async function planRename(
     throw new Error('The destination is the same as the source. Enter another one.');
   const keys: PlannedKey[] = [];
   const tryAdd = async (part: readonly KeyValue[]): Promise<boolean> => {
-    const targets = part.map(({ key }) => ({ from: targetOf(request, key), keysOnly: true }));
+    // Without the values, etcd 3.7 also omits the leases.
+    const targets = part.map(({ key }) => ({ from: targetOf(request, key) }));
     try {
       const found = await store.ranges(targets, { at: undefined, signal });
       for (const [i, { key, lease }] of part.entries()) {
-        const targetRevision = found[i].keyValues[0]?.modRevision ?? 0;
-        keys.push({ key, target: targets[i].from, targetRevision, isLeased: lease !== undefined });
+        const existing = found[i].keyValues.at(0);
+        keys.push({
+          key,
+          target: targets[i].from,
+          targetRevision: existing?.modRevision ?? 0,
+          isLeased: lease !== undefined,
+          isTargetLeased: existing?.lease !== undefined,
+        });
       }
       return true;
     } catch (error) {

@@ -8,8 +8,8 @@
 // A copy gets no lease. Renewing a lease needs write permission for all of its keys, so one more key
 // could take the lease from its owner.
 
-import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
-import { EtcdError, hasReason } from '../../client/calls/etcd-error.js';
+import { batches, exceedsLimit, exceedsQuota, writeInHalves } from '../../client/admin/batches.js';
+import { hasReason } from '../../client/calls/etcd-error.js';
 import {
   CompareTarget,
   newCompare,
@@ -35,6 +35,7 @@ import type { Task } from './transfer.js';
 
 export type SkipReason =
   | 'destination exists'
+  | 'destination has a lease'
   | 'destination changed'
   | 'source deleted'
   | 'source keeps changing'
@@ -52,6 +53,8 @@ export interface RenameResult {
 export interface RenameChoices {
   /** It covers only the versions of the targets that the plan found. */
   readonly overwrites: boolean;
+  /** An overwrite takes the target off its lease, so it takes a choice of its own. */
+  readonly overwritesLeased?: boolean;
   /** A copy of a lock or of a service's instance would never expire, so it takes a choice. */
   readonly copiesLeased?: boolean;
 }
@@ -82,13 +85,17 @@ export class Rename {
   }
 
   /** Call it once. */
-  async apply({ overwrites, copiesLeased = false }: RenameChoices): Promise<RenameResult> {
+  async apply(choices: RenameChoices): Promise<RenameResult> {
+    const { overwrites, overwritesLeased, copiesLeased = false } = choices;
     this.copiesLeased = copiesLeased;
     const { store, plan, task, outcomes } = this;
     const wanted = new Map<string, PlannedKey>();
     for (const planned of plan.keys) {
-      if (overwrites || planned.targetRevision === 0) wanted.set(planned.key, planned);
-      else outcomes.set(planned.key, 'destination exists');
+      if (planned.targetRevision > 0 && !overwrites)
+        outcomes.set(planned.key, 'destination exists');
+      else if (planned.isTargetLeased && !overwritesLeased)
+        outcomes.set(planned.key, 'destination has a lease');
+      else wanted.set(planned.key, planned);
     }
     for await (const page of readSource(store, plan, task.signal)) {
       const items = page.flatMap((current) => {
@@ -182,11 +189,6 @@ export class Rename {
     }
     return count;
   }
-}
-
-/** Whether a tenant's `max-keys` or `max-bytes` has rejected a write. */
-export function exceedsQuota(error: unknown): boolean {
-  return error instanceof EtcdError && /tenant \S+ exceeded its quota/.test(error.message);
 }
 
 function transactionOf(item: Item, { isCopy }: RenamePlan): RequestOp {

@@ -1,15 +1,14 @@
 // Export and import in the file format of `etcdctl export`, and snapshots.
 
-import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
 import { type ExportRecord, exportLines } from '../../client/admin/export-lines.js';
 import { ExportParser } from '../../client/admin/export-parser.js';
-import { newPutRequest, newRequestOp } from '../../wire/gen/etcdserverpb.js';
+import { type ImportTarget, leaseVerdict, rehearseImport } from '../../client/admin/import.js';
 import { kvMethods } from '../../wire/gen/methods.js';
 import { latin1Of } from '../../format/byte-text.js';
-import { fromBase64 } from '../format/bytes.js';
-import { countText, sizeText } from '../format/quantities.js';
+import { fromBase64, keyText } from '../format/bytes.js';
+import { countText, durationText, sizeText } from '../format/quantities.js';
 import { hexOf } from './cluster.js';
-import { explain, type Gateway } from './gateway.js';
+import type { Gateway } from './gateway.js';
 import { grantLease, readLease, secondsLeft } from './leases.js';
 import { rangeOfPrefix, type Store } from './store.js';
 
@@ -24,9 +23,19 @@ export interface PlannedChange {
   readonly key: string;
   readonly before?: Uint8Array;
   readonly after?: Uint8Array;
+  readonly note?: string;
 }
 
-const BATCH = { keys: 100, bytes: 524_288 };
+type ImportChange = PlannedChange & ExportRecord;
+
+export interface ImportPlan {
+  readonly free: readonly ImportChange[];
+  /** They would take a key off its live lease. */
+  readonly leased: readonly ImportChange[];
+  readonly unchanged: number;
+}
+
+const READ_BYTES = 524_288;
 const BLOB_BYTES = 4_194_304;
 
 export async function exportKeys(
@@ -111,88 +120,59 @@ export async function parseExportFile(
   const decoder = encoding === undefined ? undefined : new TextDecoder(encoding, { fatal: true });
   const parser = new ExportParser((message) => new Error(`Invalid file: ${message}`));
   parser.isUtf16 = decoder !== undefined;
-  for (let start = 0; start < file.size; start += BATCH.bytes) {
+  for (let start = 0; start < file.size; start += READ_BYTES) {
     signal.throwIfAborted();
     report(`Read ${sizeText(start)} of ${sizeText(file.size)}`);
-    const bytes = await read(start, BATCH.bytes);
+    const bytes = await read(start, READ_BYTES);
     parser.write(decoder?.decode(bytes, { stream: true }) ?? latin1Of(bytes));
   }
   parser.write(`${decoder?.decode() ?? ''}\n`);
   return parser.end();
 }
 
-/** Leaves out the keys that already have the imported value and involve no lease. */
-export async function planImport(
-  store: Store,
-  records: readonly ExportRecord[],
-  { signal, report }: Task,
-): Promise<(PlannedChange & ExportRecord)[]> {
-  const changes: (PlannedChange & ExportRecord)[] = [];
-  let done = 0;
-  for (const batch of batches(records, BATCH, sizeOf)) {
-    report(`Compared ${countText(done)} of ${countText(records.length)} keys`);
-    const found = await store.ranges(
-      batch.map(({ key }) => ({ from: key })),
-      { at: undefined, signal },
-    );
-    for (const [i, record] of batch.entries()) {
-      const current = found[i].keyValues.at(0);
-      const isEqual = current && latin1Of(current.value) === latin1Of(record.value);
-      if (isEqual && !current.lease && !record.lease) continue;
-      changes.push({
-        ...record,
-        action: current ? 'update' : 'create',
-        before: current?.value,
-        after: record.value,
-      });
-    }
-    done += batch.length;
-  }
-  return changes;
+export function importTarget(
+  gateway: Gateway,
+  signal: AbortSignal,
+  onProgress: (keys: number) => void,
+): ImportTarget {
+  return {
+    txn: (request) => gateway.client.once(kvMethods.txn, request, signal),
+    grantLease: async (ttl) => BigInt(await grantLease(gateway, ttl)),
+    onProgress,
+    tooLarge: ({ key, value }) =>
+      new Error(
+        `The value of ${keyText(key)} has ${sizeText(value.length)}, which exceeds the size limit (--max-request-bytes).`,
+      ),
+    newlyLeased: ({ key }) => new Error(`${keyText(key)} got a lease after the preview.`),
+  };
 }
 
-export async function importKeys(
+/** Leaves out the keys that have the imported value, unless they lack the record's TTL. */
+export async function planImport(
   gateway: Gateway,
   records: readonly ExportRecord[],
   { signal, report }: Task,
-): Promise<void> {
-  const byLease = new Map<string | undefined, ExportRecord[]>([[undefined, []]]);
-  for (const record of records) {
-    const group = byLease.get(record.lease?.id) ?? [];
-    group.push(record);
-    byLease.set(record.lease?.id, group);
-  }
-  let done = 0;
-  const progress = (): string => `${countText(done)} of ${countText(records.length)} keys`;
-  const tryWrite = async (batch: readonly ExportRecord[], lease?: string): Promise<boolean> => {
-    report(`Imported ${progress()}`);
-    const success = batch.map(({ key, value }) =>
-      newRequestOp({ requestPut: newPutRequest({ key, value, lease: BigInt(lease ?? 0) }) }),
-    );
-    try {
-      await gateway.client.once(kvMethods.txn, { success }, signal);
-      done += batch.length;
-      return true;
-    } catch (error) {
-      if (batch.length === 1 || !exceedsLimit(error)) throw error;
-      return false;
-    }
-  };
-  try {
-    // A lease is granted just before its keys are written, so that it does not expire first.
-    for (const group of byLease.values()) {
-      const ttl = group[0]?.lease?.ttl;
-      const lease = ttl === undefined ? undefined : await grantLease(gateway, ttl);
-      for (const batch of batches(group, BATCH, sizeOf))
-        await writeInHalves(batch, (part) => tryWrite(part, lease));
-    }
-  } catch (error) {
-    throw new Error(
-      `Stopped after at least ${progress()}; it is safe to repeat the import. ${explain(error)}`,
-    );
-  }
-}
-
-function sizeOf({ key, value }: ExportRecord): number {
-  return key.length + value.length;
+): Promise<ImportPlan> {
+  const changes: Record<'free' | 'leased', ImportChange[]> = { free: [], leased: [] };
+  const target = importTarget(gateway, signal, (keys) =>
+    report(`Compared ${countText(keys)} of ${countText(records.length)} keys`),
+  );
+  await rehearseImport(target, records, (record, current) => {
+    const { value: after, lease } = record;
+    const verdict = leaseVerdict(record, current);
+    const isSame = current && !lease && latin1Of(current.value) === latin1Of(after);
+    if (verdict === 'kept' || isSame) return;
+    const notes = [
+      verdict === 'leased' && 'on a live lease',
+      lease && `expires after ${durationText(1000 * lease.ttl)}`,
+    ];
+    changes[verdict].push({
+      ...record,
+      action: current ? 'update' : 'create',
+      before: current?.value,
+      after,
+      note: notes.filter(Boolean).join(', '),
+    });
+  });
+  return { ...changes, unchanged: records.length - changes.free.length - changes.leased.length };
 }

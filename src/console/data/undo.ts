@@ -4,7 +4,7 @@
 import { applyRollback, type RollbackChange } from '../../client/admin/rollback.js';
 import { planUndo } from '../../client/admin/undo.js';
 import { latin1Of } from '../../format/byte-text.js';
-import { type KeyValue, rangeOfPrefix, type Store } from './store.js';
+import { type KeyValue, type RangeAnswer, rangeOfPrefix, type Store } from './store.js';
 
 export interface Skipped {
   count: number;
@@ -63,6 +63,32 @@ export class Restoration {
     skip(this.written, [...plan.superseded, ...late.superseded, ...late.changes]);
     skip(this.expired, [...plan.expired, ...late.expired]);
   }
+}
+
+/** Finds the last revision before the delete of a prefix, by the one in which `witness` vanished. */
+export async function findDelete(
+  store: Store,
+  preview: { readonly prefix: string; readonly revision: number; readonly witness: KeyValue },
+  signal: AbortSignal,
+): Promise<{ prefix: string; revision: number; count: number } | undefined> {
+  const { prefix, witness } = preview;
+  const countAt = (at: number | undefined): Promise<RangeAnswer> =>
+    store.range({ ...rangeOfPrefix(prefix), at, limit: 1, keysOnly: true, signal });
+  const exists = async (at: number): Promise<boolean> =>
+    (await store.get(witness.key, at, signal))?.createRevision === witness.createRevision;
+  let last = preview.revision;
+  let gone = (await countAt(undefined)).revision;
+  if (await exists(gone)) return undefined;
+  while (gone - last > 1) {
+    const middle = Math.floor((last + gone) / 2);
+    if (await exists(middle)) last = middle;
+    else gone = middle;
+  }
+  if ((await countAt(gone)).count > 0)
+    throw new Error(
+      `The delete was not found. Roll the prefix back to revision ${preview.revision}.`,
+    );
+  return { prefix, revision: last, count: (await countAt(last)).count };
 }
 
 function skip(skipped: Skipped, changes: readonly RollbackChange[]): void {

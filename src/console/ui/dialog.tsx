@@ -40,8 +40,11 @@ export function DialogView({ dialog, close }: { dialog: Dialog; close: () => voi
         if (kind !== 'read') monitor.refresh();
       });
       if (signal.aborted) return;
-      if (typeof result !== 'string' && 'title' in result) open(result);
-      else {
+      if (typeof result !== 'string' && 'title' in result) {
+        // The offer of an undo stays until that has succeeded.
+        if (dialog.isImmediate && kind !== 'read') notify('');
+        open(result);
+      } else {
         close();
         notify(result);
       }

@@ -1,7 +1,7 @@
 // The dialogs that act on many keys. Each one that writes shows a preview first.
 
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { exceedsQuota } from '../../../client/admin/batches.js';
 import { isLeased } from '../../../client/admin/lease-rule.js';
 import {
   applyRollback,
@@ -20,73 +20,16 @@ import { kvMethods } from '../../../wire/gen/methods.js';
 import { explain } from '../../data/gateway.js';
 import { type RangeAnswer, rangeOfPrefix } from '../../data/store.js';
 import { refuseOrphans } from '../../data/tenant-keys.js';
-import {
-  exportKeys,
-  importKeys,
-  parseExportFile,
-  type PlannedChange,
-  planImport,
-} from '../../data/transfer.js';
+import { exportKeys } from '../../data/transfer.js';
 import { bytesOf, latin1Of } from '../../../format/byte-text.js';
 import { keyText } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
 import { typedKey } from '../../format/typed-key.js';
-import { Diff } from '../../ui/code.js';
 import type { App, Dialog } from '../../ui/context.js';
-import { Badge, Button, Field, Table } from '../../ui/controls.js';
+import { Field } from '../../ui/controls.js';
 import { download } from '../../ui/copy.js';
-import { undoPrefixDelete } from './undo-dialogs.js';
-
-const PREVIEW_KEYS = 100;
-const TONES = { create: 'good', update: 'warn', delete: 'bad' } as const;
-
-function Preview({
-  changes,
-  total = changes.length,
-  isSkipped = false,
-}: {
-  changes: readonly PlannedChange[];
-  total?: number;
-  isSkipped?: boolean;
-}): VNode {
-  const [expanded, expand] = useState('');
-  return (
-    <div class="preview">
-      <Table columns={['Change', 'Key']}>
-        {changes.slice(0, PREVIEW_KEYS).map(({ action, key, before, after }) => (
-          <tr key={key}>
-            <td>
-              {isSkipped ? <Badge>skipped</Badge> : <Badge tone={TONES[action]}>{action}</Badge>}
-            </td>
-            <td class="mono">
-              {before || after ? (
-                <Button
-                  class="folder"
-                  aria-expanded={expanded === key}
-                  onClick={() => expand(expanded === key ? '' : key)}
-                >
-                  {keyText(key)}
-                </Button>
-              ) : (
-                keyText(key)
-              )}
-              {expanded === key && <Diff before={before} after={after} />}
-            </td>
-          </tr>
-        ))}
-      </Table>
-      {total > PREVIEW_KEYS && <p class="quiet">and {countOf(total - PREVIEW_KEYS, 'more key')}</p>}
-    </div>
-  );
-}
-
-function totalsText(changes: readonly Pick<PlannedChange, 'action'>[], unchanged: number): string {
-  const counts = Object.keys(TONES).flatMap((name) => {
-    const count = changes.filter(({ action }) => action === name).length;
-    return count > 0 ? `${countText(count)} to ${name}` : [];
-  });
-  return `${[...counts, `${countText(unchanged)} unchanged`].join(', ')}.`;
-}
+import { LeaseChoice, PREVIEW_KEYS, Preview, totalsText } from './preview.js';
+import { offeringUndo, undoPrefixDelete, undoUnconfirmedDelete } from './undo-dialogs.js';
 
 function prefixField(prefix: string): VNode {
   return (
@@ -137,53 +80,6 @@ export function exportPrefix({ store, place }: App, initial: string): Dialog {
   };
 }
 
-export function importFile({ store, gateway, session }: App): Dialog {
-  return {
-    title: 'Import keys',
-    body: (
-      <Field
-        label="File"
-        name="file"
-        type="file"
-        hint="JSON Lines, as written by Export or etcdctl export."
-        required
-      />
-    ),
-    verb: 'Preview',
-    kind: 'read',
-    run: async (form, task) => {
-      const records = await parseExportFile(form.file('file'), task);
-      const denied = records.find(
-        ({ key: from }) => !session.writable.covers({ from }) || !session.readable.covers({ from }),
-      );
-      if (denied)
-        throw new Error(
-          `You need read and write permission for ${keyText(denied.key)}. Nothing was imported.`,
-        );
-      if (session.isRoot) await refuseOrphans(gateway, records, task.signal);
-      const changes = await planImport(store, records, task);
-      const totals = totalsText(changes, records.length - changes.length);
-      if (changes.length === 0) return { title: 'Nothing to import', body: totals };
-      return {
-        title: `Import ${countOf(changes.length, 'key')}`,
-        body: (
-          <>
-            <p>{totals} Existing values are overwritten.</p>
-            <Preview changes={changes} />
-          </>
-        ),
-        verb: 'Import',
-        kind: 'destructive',
-        isWide: true,
-        run: async (_form, writing) => {
-          await importKeys(gateway, changes, writing);
-          return `Imported ${countOf(changes.length, 'key')}.`;
-        },
-      };
-    },
-  };
-}
-
 export function deletePrefix(app: App, initial: string): Dialog {
   return {
     title: 'Delete keys by prefix',
@@ -218,6 +114,8 @@ function confirmDeletion(
     result: CompareResult.less,
     modRevision: revision + 1,
   });
+  const unconfirmed = undoUnconfirmedDelete(app, { prefix, revision, witness: keyValues[0] });
+  const attempt = offeringUndo(app, unconfirmed);
   return {
     title: `Delete ${countOf(count, 'key')} ${scopeText(prefix)}`,
     body: (
@@ -239,17 +137,15 @@ function confirmDeletion(
         compare: form.text('force') ? [] : [isUnchanged],
         success: [newRequestOp({ requestDeleteRange: newDeleteRangeRequest(range) })],
       };
-      const { succeeded, responses, header } = await app.gateway.client.once(
-        kvMethods.txn,
-        request,
-        signal,
+      const { succeeded, responses, header } = await attempt(
+        app.gateway.client.once(kvMethods.txn, request, signal),
       );
       if (!succeeded)
         throw new Error(
           'Keys were written under this prefix after the preview. Nothing was deleted. Cancel and preview again.',
         );
       const deleted = responses[0].responseDeleteRange?.deleted ?? 0;
-      if (deleted === 0) return 'The keys were already deleted.';
+      if (deleted === 0) return { text: 'The keys were already deleted.', undo: unconfirmed };
       const last = (header?.revision ?? 0) - 1;
       return {
         text: `Deleted ${countOf(deleted, 'key')} ${scopeText(prefix)} after revision ${last}.`,
@@ -330,15 +226,7 @@ function confirmRollback({ gateway, go }: App, plan: RollbackPlan, scope: string
       <>
         <p>{totals}</p>
         {rollbackPreview([...leased, ...changes.filter((change) => !isLeased(change))])}
-        {leased.length > 0 && (
-          <>
-            <p class="warning">
-              Skipping {countOf(leased.length, 'key')} on a live lease, listed first. Changing the
-              key of a lock or an election can admit a second holder.
-            </p>
-            <Field label="Also change keys on live leases" name="leased" type="checkbox" />
-          </>
-        )}
+        <LeaseChoice count={leased.length} />
       </>
     ),
     verb: 'Roll back',
@@ -353,7 +241,10 @@ function confirmRollback({ gateway, go }: App, plan: RollbackPlan, scope: string
         signal,
         onProgress,
       }).catch((error) => {
-        throw new Error(`The rollback may be incomplete; it is safe to repeat. ${explain(error)}`);
+        const next = exceedsQuota(error)
+          ? 'delete other keys or have the quota raised, and repeat it'
+          : 'it is safe to repeat';
+        throw new Error(`The rollback may be incomplete; ${next}. ${explain(error)}`);
       });
       go({ at: undefined });
       const rest = left > 0 ? ` and skipped ${countOf(left, 'key')} on a live lease` : '';

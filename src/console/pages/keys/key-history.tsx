@@ -5,6 +5,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { hasReason } from '../../../client/calls/etcd-error.js';
 import type { ChangeRow } from '../../data/moments.js';
 import { agoText, clockText } from '../../data/revision-times.js';
+import type { KeyValue } from '../../data/store.js';
 import { countOf, countText } from '../../format/quantities.js';
 import type { Changes } from '../../ui/change-log.js';
 import { Diff } from '../../ui/code.js';
@@ -13,7 +14,7 @@ import { Action, Pending } from '../../ui/controls.js';
 import { useLoad } from '../../ui/hooks.js';
 
 interface Restorable {
-  readonly restore?: (value: Uint8Array) => Dialog;
+  readonly restore?: (version: KeyValue) => Dialog;
 }
 
 export function KeyHistory({
@@ -100,7 +101,7 @@ function VersionDiff({ row: { key, revision }, restore }: Restorable & { row: Ch
       <Diff before={before?.value} after={after?.value} />
       <div class="actions">
         {restore && restorable && (
-          <Action dialog={() => restore(restorable.value)}>
+          <Action dialog={() => restore(restorable)}>
             {after ? 'Restore this value' : 'Restore deleted value'}
           </Action>
         )}

@@ -6,21 +6,21 @@ import { hexOf } from '../../data/cluster.js';
 import { leaseText, readLease } from '../../data/leases.js';
 import { agoText, clockText } from '../../data/revision-times.js';
 import type { KeyValue } from '../../data/store.js';
-import { inOrder, keyText, literalKey } from '../../format/bytes.js';
+import { inOrder, literalKey } from '../../format/bytes.js';
 import { countText, sizeText } from '../../format/quantities.js';
 import { FORMAT_NAMES, type Format, plainText, valueTexts } from '../../format/value-text.js';
 import { startLog, useChangeLog } from '../../ui/change-log.js';
-import { Coloured, Diff, SecretGuard } from '../../ui/code.js';
-import { type Dialog, mayEdit, useApp } from '../../ui/context.js';
+import { Coloured, SecretGuard } from '../../ui/code.js';
+import { mayEdit, useApp } from '../../ui/context.js';
 import { Action, Button, LiveBadge, Pending, Pre } from '../../ui/controls.js';
 import { CopyButton } from '../../ui/copy.js';
 import { useInterval, useLoad, useVersion } from '../../ui/hooks.js';
 import { KeyName } from '../../ui/key-name.js';
 import { placeHash } from '../../ui/place.js';
+import { deleteKey, restoreValue } from './key-dialogs.js';
 import { type Draft, KeyEditor, whyNotEditable } from './key-editor.js';
 import { KeyHistory } from './key-history.js';
 import { duplicate, mayCopy, rename } from './rename-dialogs.js';
-import { undoKeyDelete } from './undo-dialogs.js';
 
 /** More is shown on request, because browsers lay out every line. */
 const FIRST_CHARACTERS = 200_000;
@@ -57,29 +57,6 @@ export function KeyPanel({
       ? onDuplicate({ key: `${name}-copy`, text: text() })
       : app.open(duplicate(app, name, 'key'));
 
-  const write = async (value: Uint8Array | undefined): Promise<string> => {
-    const { kind } = await store.write({ key: name, value, seen: current });
-    if (kind === 'conflict')
-      throw new Error(
-        'Another client modified this key. Nothing was written; cancel and review it.',
-      );
-    return `${value ? 'Restored' : 'Deleted'} ${keyText(name)}.`;
-  };
-  const remove = (deleted: KeyValue): Dialog => ({
-    title: `Delete ${keyText(name)}`,
-    body: 'Watchers are notified immediately. Previous values remain in the history until compaction.',
-    verb: 'Delete key',
-    kind: 'destructive',
-    run: async () => ({ text: await write(undefined), undo: undoKeyDelete(app, deleted) }),
-  });
-  const restore = (value: Uint8Array): Dialog => ({
-    title: `Restore ${keyText(name)}`,
-    body: <Diff before={current?.value} after={value} />,
-    verb: 'Restore',
-    isWide: true,
-    run: () => write(value),
-  });
-
   return (
     <section class="panel" aria-label="Key">
       <header class="panel-head">
@@ -106,7 +83,7 @@ export function KeyPanel({
               Duplicate
             </Button>
           )}
-          {current && isEditable && <Action dialog={() => remove(current)}>Delete</Action>}
+          {current && isEditable && <Action dialog={() => deleteKey(app, current)}>Delete</Action>}
           {isEditable && <span class="quiet">{obstacle}</span>}
         </div>
       )}
@@ -118,7 +95,11 @@ export function KeyPanel({
         </p>
       )}
       {start.value && (
-        <KeyHistory name={name} changes={changes} restore={isEditable ? restore : undefined} />
+        <KeyHistory
+          name={name}
+          changes={changes}
+          restore={isEditable ? (version) => restoreValue(app, version, current) : undefined}
+        />
       )}
     </section>
   );

@@ -1,10 +1,11 @@
 // The dialogs that rename or duplicate a key or a prefix: the form, the preview and the result.
 
 import type { VNode } from 'preact';
+import { exceedsQuota } from '../../../client/admin/batches.js';
 import type { Tone } from '../../data/cluster.js';
 import { explain } from '../../data/gateway.js';
 import type { KeyRange } from '../../data/key-set.js';
-import { exceedsQuota, Rename, type RenameResult } from '../../data/rename.js';
+import { Rename, type RenameResult } from '../../data/rename.js';
 import {
   isNested,
   type PlannedKey,
@@ -19,10 +20,9 @@ import { countOf, countText } from '../../format/quantities.js';
 import { typedKey } from '../../format/typed-key.js';
 import { type App, type Dialog, isWritable } from '../../ui/context.js';
 import { Badge, ErrorText, Field, Table } from '../../ui/controls.js';
+import { LeaseChoice, PREVIEW_KEYS } from './preview.js';
 
 type Scope = 'key' | 'prefix';
-
-const PREVIEW_KEYS = 100;
 
 /** A copy needs write permission only for its destination, which can be anywhere. */
 export function mayCopy(app: App): boolean {
@@ -107,7 +107,8 @@ function preview(app: App, plan: RenamePlan): Dialog {
   const existing = keys.filter(({ targetRevision }) => targetRevision > 0);
   const leased = keys.filter(({ isLeased }) => isLeased).length;
   // The keys that need a decision come first.
-  const rankOf = (key: PlannedKey): number => (key.targetRevision > 0 ? 0 : key.isLeased ? 1 : 2);
+  const rankOf = (key: PlannedKey): number =>
+    [key.isTargetLeased, key.targetRevision > 0, key.isLeased, true].indexOf(true);
   return {
     title: `${verb} ${countOf(keys.length, 'key')} to ${keyText(destination)}`,
     body: (
@@ -129,6 +130,10 @@ function preview(app: App, plan: RenamePlan): Dialog {
             type="checkbox"
           />
         )}
+        <LeaseChoice
+          count={keys.filter((key) => key.isTargetLeased).length}
+          name="leased-targets"
+        />
       </>
     ),
     verb,
@@ -138,7 +143,8 @@ function preview(app: App, plan: RenamePlan): Dialog {
       const work = new Rename(app.store, plan, task);
       const overwrites = form.text('overwrite') !== '';
       const copiesLeased = !plan.isPrefix || form.text('leased') !== '';
-      return work.apply({ overwrites, copiesLeased }).then(
+      const overwritesLeased = form.text('leased-targets') !== '';
+      return work.apply({ overwrites, overwritesLeased, copiesLeased }).then(
         (result) => conclude(app, plan, result),
         (error) => requestForm(app, plan, failureText(plan, work.written, error)),
       );
@@ -146,7 +152,8 @@ function preview(app: App, plan: RenamePlan): Dialog {
   };
 }
 
-function plannedStatus({ targetRevision, isLeased }: PlannedKey): [Tone, string] {
+function plannedStatus({ targetRevision, isLeased, isTargetLeased }: PlannedKey): [Tone, string] {
+  if (isTargetLeased) return ['bad', 'exists with a lease'];
   if (targetRevision > 0) return ['warn', 'exists'];
   return isLeased ? ['warn', 'has a lease'] : ['good', 'create'];
 }

@@ -1,10 +1,10 @@
 // The dialogs behind Undo: the progress of the restore, and the keys that it skipped.
 
 import type { VNode } from 'preact';
-import { hasReason } from '../../../client/calls/etcd-error.js';
+import { EtcdError, hasReason } from '../../../client/calls/etcd-error.js';
 import { explain } from '../../data/gateway.js';
 import type { KeyValue } from '../../data/store.js';
-import { Restoration, type Skipped } from '../../data/undo.js';
+import { findDelete, Restoration, type Skipped } from '../../data/undo.js';
 import { keyText } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
 import type { App, Dialog } from '../../ui/context.js';
@@ -15,7 +15,37 @@ const UNDO = {
   isImmediate: true,
 };
 
+const UNKNOWN_OUTCOMES = ['Canceled', 'Unknown', 'DeadlineExceeded', 'Internal', 'Unavailable'];
 const RESTORED = 'Nothing was written: the cluster was restored after the delete.';
+
+/** Returns a function that awaits a delete, and offers `undo` if its outcome is unknown. */
+export function offeringUndo(
+  { notify }: App,
+  undo: Dialog,
+): <Result>(request: Promise<Result>) => Promise<Result> {
+  return (request) =>
+    request.catch((error) => {
+      const isUnknown = !(error instanceof EtcdError) || UNKNOWN_OUTCOMES.includes(error.codeName);
+      if (isUnknown) notify({ text: 'The delete may have been applied.', undo });
+      throw error;
+    });
+}
+
+/** For a delete without a response. `witness` is one of its keys, as the preview at `revision` saw it. */
+export function undoUnconfirmedDelete(
+  app: App,
+  preview: { prefix: string; revision: number; witness: KeyValue },
+): Dialog {
+  return {
+    ...UNDO,
+    title: 'Undo the delete',
+    run: async (form, task) => {
+      const found = await findDelete(app.store, preview, task.signal);
+      if (found === undefined) return 'Nothing was written: the delete was not applied.';
+      return (await undoPrefixDelete(app, found).run?.(form, task)) ?? '';
+    },
+  };
+}
 
 /** The value is in memory, so this also works after a compaction. */
 export function undoKeyDelete({ store }: App, deleted: KeyValue): Dialog {

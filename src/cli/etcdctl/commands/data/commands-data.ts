@@ -6,6 +6,11 @@ import { DU_FLAGS, LS_FLAGS, REVISION } from '../../../keys/key-flags.js';
 import type { CommandRow } from '../command-row.js';
 import { MAKE_MIRROR } from '../tools/commands-tools.js';
 
+const LEASE_FLAGS = [
+  flag('include-leased', 'bool', 'Also change keys on live leases, such as held locks'),
+  flag('skip-leased', 'bool', 'Leave keys on live leases as they are'),
+];
+
 const FROM_BACKUP = flag(
   'from-backup',
   'string',
@@ -106,8 +111,7 @@ const ROWS: readonly CommandRow[] = [
       flag('exact', 'bool', 'Roll back only this key, not every key that starts with it'),
       YES,
       flag('list', 'bool', 'With --yes, list every change even if there are more than 100'),
-      flag('include-leased', 'bool', 'Also change keys on live leases, such as held locks'),
-      flag('skip-leased', 'bool', 'Leave keys on live leases as they are'),
+      ...LEASE_FLAGS,
     ],
     load: async () => (await import('./rollback.js')).rollback,
   },
@@ -132,8 +136,11 @@ const ROWS: readonly CommandRow[] = [
     examples: '  etcdctl import config.jsonl',
     operands: '[file]',
     summary: 'Checks an export from a file or standard input, then writes its keys',
-    flags: [flag('dry-run', 'bool', 'Check the input, permissions and size limit without writing')],
-    load: async () => (await import('./export.js')).importKeys,
+    flags: [
+      flag('dry-run', 'bool', 'Check the input, permissions and size limit without writing'),
+      ...LEASE_FLAGS,
+    ],
+    load: async () => (await import('./import.js')).importKeys,
   },
   {
     name: 'copy-v2',

@@ -17,7 +17,9 @@ import { bytesOf, quote } from '../../../command/go-text.js';
 import { fetchText } from '../../doctor/probe.js';
 import type { Invocation } from '../../invocation.js';
 import { remoteOf } from '../remotes.js';
-import { failureOf, rehearse } from './export.js';
+import { failureOf } from './export.js';
+import { importTarget } from './import.js';
+import { rehearseImport } from '../../../../client/admin/import.js';
 
 const DELETE_COMMAND = `"etcdctl del --prefix ${V2_PREFIX}/"`;
 const FROM_HINT = 'if etcd 3.5 is at another URL, add --from URL';
@@ -36,7 +38,10 @@ export async function copyV2(call: Invocation): Promise<void> {
   try {
     const largestHeader = { expirationMs: Number.MAX_SAFE_INTEGER };
     const records = [...nodes].map(([path, node]) => recordOf(path, node, largestHeader));
-    await rehearse(remote, records, () => undefined);
+    await rehearseImport(
+      importTarget(remote, () => undefined),
+      records,
+    );
     outcome = `the copy is incomplete; before you repeat it, run ${DELETE_COMMAND}`;
     await write(remote, nodes);
   } catch (error) {

@@ -1,15 +1,7 @@
-// `export` and `import`: keys and values as JSON Lines.
+// `export`: keys and values as JSON Lines.
 
-import {
-  createReadStream,
-  createWriteStream,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { createWriteStream, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { EMPTY_BYTES } from '../../../../base/bytes.js';
 import { EtcdError } from '../../../../client/client.js';
 import { badArguments, ExitCode, Failure } from '../../../command/failure.js';
 import { keyCountText } from '../../../command/key-count.js';
@@ -18,22 +10,12 @@ import { Progress } from '../../../command/progress.js';
 import { explain } from '../../explain.js';
 import type { Invocation } from '../../invocation.js';
 import { prefixRange } from '../../../keys/key-range.js';
-import {
-  BatchWriter,
-  type Change,
-  DEFAULT_TXN_OPS,
-  sizeOf,
-} from '../../../../transfer/batch-writer.js';
-import { type ExportRecord, exportLines, parseExport } from '../../transfer/export-format.js';
+import { type ExportRecord, exportLines } from '../../transfer/export-format.js';
 import { scanKeys } from '../../../../transfer/key-scan.js';
 import { TransferError } from '../../../../transfer/transfer-error.js';
-import type { Remote } from '../../../../transfer/remote.js';
 import { remoteOf } from '../remotes.js';
-import { orphanObjection } from '../tenant-keys.js';
 
-const STANDARD_STREAM = '-';
-/** With Node's 64 KiB, the trips to the thread pool are a large part of an import. */
-const READ_BYTES = 1_048_576;
+export const STANDARD_STREAM = '-';
 /** Keys and values are written together once they have this size. */
 const WRITE_BYTES = 65_536;
 
@@ -108,107 +90,7 @@ async function writeLines(path: string, lines: AsyncIterable<string>): Promise<v
   }
 }
 
-export async function importKeys(call: Invocation): Promise<void> {
-  const path = pathOf(call);
-  const remote = remoteOf(call, 'import', await call.connect(undefined));
-  const progress = new Progress('importing');
-  let outcome = 'nothing was imported';
-  try {
-    const input =
-      path === STANDARD_STREAM
-        ? call.surroundings.input.chunks()
-        : createReadStream(path, { highWaterMark: READ_BYTES });
-    const records = await parseExport(withProgress(input, progress));
-    const objection = await orphanObjection(call, remote.client, records);
-    if (objection !== undefined) throw new Failure(ExitCode.error, objection);
-    await rehearse(remote, records, (done) =>
-      progress.tell(`checked ${done} of ${records.length} keys`),
-    );
-    if (call.flags.boolean('dry-run'))
-      outcome = `checked ${keyCountText(records.length)}; ${outcome}`;
-    else {
-      await writeRecords(remote, records, (done) => {
-        progress.tell(`${done} of ${records.length} keys`);
-        outcome = `at least ${done} of ${records.length} keys were imported, and it is safe to repeat the import`;
-      });
-      outcome = `imported ${keyCountText(records.length)}`;
-    }
-  } catch (error) {
-    throw failureOf(error, path, outcome);
-  } finally {
-    progress.end();
-  }
-  call.say(outcome);
-}
-
-async function* withProgress(
-  chunks: AsyncIterable<Uint8Array>,
-  progress: Progress,
-): AsyncGenerator<Uint8Array> {
-  let bytes = 0;
-  for await (const chunk of chunks) {
-    bytes += chunk.length;
-    progress.tell(`read ${bytes} bytes`);
-    yield chunk;
-  }
-}
-
-/** etcd checks the permissions and size of both branches, so the branch not taken tests a write. */
-export async function rehearse(
-  remote: Remote,
-  records: readonly ExportRecord[],
-  report: (done: number) => void,
-): Promise<void> {
-  if (records.length === 0) return;
-  let done = 0;
-  const writer = new BatchWriter(async ({ changes }, pack) => {
-    report(done);
-    await remote.txn({ failure: pack(changes) });
-    done += changes.length;
-  }, DEFAULT_TXN_OPS);
-  const largest = records.reduce((a, b) => (sizeOf([b]) > sizeOf([a]) ? b : a));
-  function* changes(): Generator<Change> {
-    for (const record of records)
-      yield { key: record.key, value: record === largest ? record.value : EMPTY_BYTES };
-  }
-  await writer.addEach(changes());
-  await writer.flush();
-}
-
-async function writeRecords(
-  remote: Remote,
-  records: readonly ExportRecord[],
-  report: (done: number) => void,
-): Promise<void> {
-  let done = 0;
-  const writer = new BatchWriter(async ({ changes }, pack) => {
-    report(done);
-    await remote.txn({ success: pack(changes) });
-    done += changes.length;
-  }, DEFAULT_TXN_OPS);
-  const byLease = new Map<string | undefined, ExportRecord[]>([[undefined, []]]);
-  for (const record of records) {
-    const group = byLease.get(record.lease?.id) ?? [];
-    group.push(record);
-    byLease.set(record.lease?.id, group);
-  }
-  // A lease is granted just before its keys are written, so that it does not expire first.
-  for (const group of byLease.values()) {
-    const ttl = group[0]?.lease?.ttl;
-    const granted =
-      ttl === undefined
-        ? undefined
-        : await remote.retry((limit) => remote.client.rpc.lease.leaseGrant({ ttl }, limit));
-    await writer.addEach(putsOf(group, granted?.id ?? 0n));
-    await writer.flush();
-  }
-}
-
-function* putsOf(records: readonly ExportRecord[], lease: bigint): Generator<Change> {
-  for (const { key, value } of records) yield { key, value, lease };
-}
-
-function pathOf({ operands, command }: Invocation): string {
+export function pathOf({ operands, command }: Invocation): string {
   if (operands.length > 1)
     throw badArguments(`${command.name} takes at most one argument, a file name`);
   return operands[0] ?? STANDARD_STREAM;

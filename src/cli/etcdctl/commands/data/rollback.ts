@@ -14,6 +14,7 @@ import type { Invocation } from '../../invocation.js';
 import { prefixRange } from '../../../keys/key-range.js';
 import { clusterIdForBackup, requireBackupFor } from './from-backup.js';
 import { runPlan, withoutLeased } from './plan-run.js';
+import { leaseChoiceOf, leaseObjection } from './lease-choice.js';
 
 interface Source {
   readonly revision: number;
@@ -38,7 +39,7 @@ export async function rollback(call: Invocation): Promise<void> {
     skipped: leased,
     isListed: call.flags.boolean('list'),
     includesLeased: call.flags.boolean('include-leased'),
-    objection: leaseObjection(call, plan),
+    objection: objectionTo(call, plan),
     advice: `${consent} to roll back to revision ${source.revision}`,
   });
   if (result === undefined) return;
@@ -55,19 +56,15 @@ export async function rollback(call: Invocation): Promise<void> {
   }
 }
 
-function leaseObjection({ flags }: Invocation, { changes }: RollbackPlan): string | undefined {
+function objectionTo(call: Invocation, { changes }: RollbackPlan): string | undefined {
   const count = changes.filter(isLeased).length;
-  if (count === 0 || flags.boolean('include-leased')) return undefined;
-  return (
-    `${count} of the keys ${count === 1 ? 'is on a live lease' : 'are on live leases'}, and changing the key of a lock or an election ` +
-    'can admit a second holder; add --skip-leased to leave such keys, or --include-leased to change them'
-  );
+  return count === 0 || leaseChoiceOf(call) === 'include' ? undefined : leaseObjection(count);
 }
 
-function checkFlags({ flags, operands }: Invocation): void {
+function checkFlags(call: Invocation): void {
+  const { flags, operands } = call;
   if (flags.boolean('exact') && operands[0] === '') throw badArguments('--exact requires a key');
-  if (flags.boolean('include-leased') && flags.boolean('skip-leased'))
-    throw badArguments('--include-leased and --skip-leased cannot be set at the same time');
+  leaseChoiceOf(call);
   requireBackupFor(flags, ['time', 'timeline', 'backup-key-file']);
   if (flags.integer('revision') === 0 && !flags.isGiven('time')) {
     throw badArguments('rollback requires a positive --revision, or --time with --from-backup');
