@@ -15,11 +15,13 @@ test('each added command has an example that parses', () => {
   for (const root of [ETCDCTL, ETCDUTL]) {
     assert.ok(addedBelow(root).length >= 4);
     for (const command of addedBelow(root)) {
-      const [program, ...words] = (command.examples ?? '').trim().split(' ');
-      assert.equal(program, root.name, `${command.name} has an example`);
-      const { path, args } = findCommand(root, words);
-      assert.equal(path.at(-1), command);
-      assert.equal(typeof parseFlags(flagsOf(path), args), 'object', command.examples);
+      for (const example of (command.examples ?? '').split('\n')) {
+        const [program, ...words] = example.trim().split(' ');
+        assert.equal(program, root.name, `${command.name} has an example`);
+        const { path, args } = findCommand(root, words);
+        assert.equal(path.at(-1), command);
+        assert.equal(typeof parseFlags(flagsOf(path), args), 'object', example);
+      }
     }
   }
 });

@@ -131,7 +131,7 @@ function sampleConsensus(registry: Registry, server: MetricsView): void {
     'Whether or not a leader exists. 1 is existence, 0 is not.',
     () => Number(server.lead !== 0n),
   );
-  registry.sampled(
+  registry.diagnostic.sampled(
     'gauge',
     'etcd_server_is_leader',
     'Whether or not this member is a leader. 1 if is, 0 otherwise.',

@@ -36,13 +36,13 @@ export type CurrentVisitor = (record: ExportRecord, current: KeyValue | undefine
 /** `keys` is the default of --max-txn-ops. */
 const BATCH = { keys: 128, bytes: 524_288 };
 
-/** `kept`: the key has the record's value and a lease, which it keeps. `leased`: the user must choose. */
+/** `kept`: the key has the record's value, and both have a lease. `leased`: the user must choose. */
 export function leaseVerdict(
   record: ExportRecord,
   current: KeyValue | undefined,
 ): 'free' | 'kept' | 'leased' {
   if (current === undefined || !isLeased({ current, target: undefined })) return 'free';
-  return bytesEqual(current.value, record.value) ? 'kept' : 'leased';
+  return record.lease && bytesEqual(current.value, record.value) ? 'kept' : 'leased';
 }
 
 /**

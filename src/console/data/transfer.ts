@@ -160,7 +160,8 @@ export async function planImport(
   await rehearseImport(target, records, (record, current) => {
     const { value: after, lease } = record;
     const verdict = leaseVerdict(record, current);
-    const isSame = current && !lease && latin1Of(current.value) === latin1Of(after);
+    const isSame =
+      verdict === 'free' && current && !lease && latin1Of(current.value) === latin1Of(after);
     if (verdict === 'kept' || isSame) return;
     const notes = [
       verdict === 'leased' && 'on a live lease',

@@ -35,6 +35,8 @@ story('undo rejects operands that it would have to guess', async (stage) => {
     ['app/ --yes', /--yes requires a revision/],
     ['0', /0 is not a valid revision/],
     ['9..5', /9\.\.5 is not a valid revision/],
+    ['3..', /3\.\. is not a valid revision/],
+    ['3...5', /is not a valid revision/],
     ['9007199254740993', /is not a valid revision/],
     ['5 --timeline=1', /--timeline requires --from-backup/],
   ])

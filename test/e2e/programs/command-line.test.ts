@@ -198,11 +198,11 @@ test('ports and sockets that cannot be bound', async (t) => {
     [`${CLIENT}=unix://${folder}/${'x'.repeat(110)}`, /x: the path has \d+ bytes, .* shorter one$/],
     [
       `${CLIENT}=unix://${folder}/letters.txt`,
-      /^listen unix .*\/letters\.txt: bind: address already in use$/,
+      /^listen unix .*\/letters\.txt: .* is not a socket; use another path$/,
     ],
     [
       `${CLIENT}=unix://${folder}/socket-dir`,
-      /^listen unix .*\/socket-dir: bind: address already in use$/,
+      /^listen unix .*\/socket-dir: .* is not a socket; use another path$/,
     ],
   ];
   const template = await makeTemplate(t);

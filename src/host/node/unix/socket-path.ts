@@ -3,7 +3,7 @@
 // libuv reports a missing folder as EACCES. Node.js 20 and 22 truncate a long path, and later
 // versions report only EINVAL.
 
-import { lstatSync, stat, unlink } from 'node:fs';
+import { existsSync, lstatSync, stat, unlink } from 'node:fs';
 import { connect } from 'node:net';
 import { NetworkError } from '../../host.js';
 
@@ -44,6 +44,10 @@ export function prepareSocketPath(path: string, done: (error: Failure | undefine
   });
 }
 
+function isOtherFile(path: string): boolean {
+  return process.platform !== 'win32' && existsSync(path) && !lstatSync(path).isSocket();
+}
+
 export function explainBindError(
   path: string,
   error: Failure,
@@ -52,5 +56,8 @@ export function explainBindError(
   // Unlike dirname, this treats a path with a trailing slash as a folder, as the kernel does.
   const folder = path.slice(0, path.lastIndexOf('/') + 1) || '.';
   if (error.code === 'EACCES') stat(folder, (cause) => done(cause ?? error));
-  else done(error);
+  else if (error.code === 'EADDRINUSE' && isOtherFile(path)) {
+    const cause = 'the path is taken by a file or a folder that is not a socket; use another path';
+    done(new NetworkError('EEXIST', `listen unix ${path}: ${cause}`));
+  } else done(error);
 }

@@ -121,21 +121,24 @@ for (const [name, first, second] of [
   test(`import on ${name} takes no key off its lease unless told to`, { skip }, async (t) => {
     const { ctl, kv, client } = await start(t, first);
     const lease = await client.grantLease(600);
-    for (const key of ['instance', 'leader']) await kv.put(key, 'a', { lease });
+    for (const key of ['instance', 'leader', 'released']) await kv.put(key, 'a', { lease });
     await kv.put('setting', 'good');
     const file = await ctl('export').output();
     await kv.put('setting', 'bad');
+    await kv.delete('released');
     await kv.put('leader', 'b', { lease });
     const before = await kv.list({ prefix: '' });
     await ctl('import', file).fails(/1 of the keys is on a live lease.*"leader" \(nothing was/);
     assert.equal((await kv.list({ prefix: '' })).revision, before.revision);
 
     const output = await ctl('import --skip-leased', file).output();
-    assert.equal(output, 'imported 1 key, and left 2 keys on live leases\n');
+    assert.equal(output, 'imported 1 key, and skipped 3 keys with leases\n');
+    assert.equal(await kv.get('released'), undefined);
     assert.equal((await kv.get('setting')).text, 'good');
     for (const key of ['instance', 'leader']) assert.equal((await kv.get(key)).lease, lease.id);
-    assert.equal(await ctl('import --include-leased', file).output(), 'imported 3 keys\n');
+    assert.equal(await ctl('import --include-leased', file).output(), 'imported 4 keys\n');
     assert.notEqual((await kv.get('leader')).lease, lease.id);
+    await ctl('import', '{"key":"leader","value":"a"}').fails(/is on a live lease/);
   });
 
   test(`migrate from ${name} resumes after kill -9 and a compaction`, { skip }, async (t) => {

@@ -177,9 +177,10 @@ test('undo reads compacted revisions from the backup', async (t) => {
   await client.kv.delete('b/again');
   await client.kv.compact(await commit(put('b/later', 'kept')), { physical: true });
   await untilArchived(url, 6);
-  assert.deepEqual((await lines(`undo b/ --from-backup=${url}`)).slice(0, 2), [
+  assert.deepEqual((await lines(`undo b/ --from-backup=${url}`)).slice(0, 3), [
     'revision 3 deleted 2 keys that start with "b/" (20 B)',
     'revision 5 deleted "b/again" (10 B)',
+    'searched revisions 2 to 6 of one timeline; for others, see "etcdutl backup list" and add --timeline',
   ]);
   await ctl(`undo 1 --from-backup=${url}`).fails(/the oldest revision that it can undo is 2/);
   await ctl(`undo 7 --from-backup=${url}`).fails(/revision 7 is outside the archive/);

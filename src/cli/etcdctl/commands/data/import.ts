@@ -43,7 +43,7 @@ export async function importKeys(call: Invocation): Promise<void> {
     );
     const records = await selectRecords(checking, all, choice);
     const kept = all.length - records.length;
-    const rest = kept > 0 ? `, and left ${keyCountText(kept)} on live leases` : '';
+    const rest = kept > 0 ? `, and skipped ${keyCountText(kept)} with leases` : '';
     if (call.flags.boolean('dry-run'))
       outcome = `checked ${keyCountText(all.length)}${rest}; ${outcome}`;
     else {
@@ -85,7 +85,9 @@ async function selectRecords(
   const leased: ExportRecord[] = [];
   await rehearseImport(target, records, (record, current) => {
     const verdict = leaseVerdict(record, current);
-    if (verdict === 'free') free.push(record);
+    // Without its owner, a lock that is created again would block its waiters for a TTL.
+    const isSkipped = choice === 'skip' && record.lease !== undefined;
+    if (verdict === 'free' && !isSkipped) free.push(record);
     if (verdict === 'leased') leased.push(record);
   }).catch(async (error) => {
     if (!hasReason(error, 'permissionDenied')) throw error;

@@ -32,17 +32,17 @@ export class UndoHistory {
   }
 
   /** `first` is the oldest revision whose deletes can be undone. */
-  async recentDeletes(): Promise<{ readonly deletes: RecentDeletes; readonly first: number }> {
+  async recentDeletes(): Promise<{ deletes: RecentDeletes; first: number; last: number }> {
     if (this.isFromBackup) {
       const deletes = new RecentDeletes();
-      return { deletes, first: (await this.replayBackup(undefined, deletes)).first };
+      return { deletes, ...(await this.replayBackup(undefined, deletes)) };
     }
     const end = await this.currentRevision();
     const request = { ...prefixRange(this.prefix), prevKv: true, filters: ONLY_DELETES };
     for (let first = 1; ; ) {
       const deletes = new RecentDeletes();
       const compacted = await this.replay({ ...request, startRevision: first }, end, deletes);
-      if (compacted === 0) return { deletes, first };
+      if (compacted === 0) return { deletes, first, last: end };
       first = compacted + 1;
     }
   }

@@ -34,21 +34,25 @@ export async function undo(call: Invocation): Promise<void> {
 /** Undefined if the operand is a prefix. */
 function parseRevisions(text: string): Revisions | undefined {
   const match = /^(\d+)(?:\.\.(\d+))?$/.exec(text);
-  if (match === null) return undefined;
-  const [first, last] = [Number(match[1]), Number(match[2] ?? match[1])];
+  if (match === null && !/^\d+\.\.[.\d]*$/.test(text)) return undefined;
+  const [first, last] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
   if (first < 1 || last < first || !Number.isSafeInteger(last))
     throw badArguments(`${text} is not a valid revision such as 1201, or range such as 1201..3343`);
-  return { first, last, isRange: match[2] !== undefined };
+  return { first, last, isRange: match?.[2] !== undefined };
 }
 
 async function listDeletes(call: Invocation, client: Client, prefix: string): Promise<void> {
-  const { deletes, first } = await new UndoHistory(call, client, prefix).recentDeletes();
+  const { deletes, first, last } = await new UndoHistory(call, client, prefix).recentDeletes();
   const rows = deletes.finish();
   for (const row of rows) call.out.line(deletesText(row));
   if (rows.length === 0) call.out.line(`no deletes to undo under ${quoted(prefix)}`);
   if (deletes.leasedKeys > 0)
     call.out.line(`not listed: ${keyCountText(deletes.leasedKeys)} that had a lease`);
-  if (first > 1 && !call.flags.isGiven('from-backup'))
+  if (call.flags.isGiven('from-backup'))
+    call.out.line(
+      `searched revisions ${first} to ${last} of one timeline; for others, see "etcdutl backup list" and add --timeline`,
+    );
+  else if (first > 1)
     call.out.line(`deletes before revision ${first} have been compacted; use --from-backup URL`);
   const newest = rows.at(-1);
   if (newest !== undefined)
