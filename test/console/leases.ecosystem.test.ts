@@ -44,6 +44,7 @@ const CASES = {
     const file = [
       { key: '/app/instance', value: 'up', ttl: 5 },
       { key: '/app/leader', value: 'a', ttl: 5 },
+      { key: '/app/lock/3e', value: '', ttl: 900, lease: '3e' },
       { key: '/app/setting', value: 'good' },
       { key: '/app/temporary', value: '', ttl: 600 },
     ];
@@ -121,10 +122,24 @@ const CASES = {
     await page.click('button', 'Restore deleted value');
     await page.submit('Restore');
     await page.read('dialog', 'never expires');
+    await page.find('dialog [type=submit]').dispatchEvent('click', { detail: 2 });
+    await page.tab.waitForTimeout(300);
     assert.equal(await state(client, '/held'), undefined);
     await page.submit('Restore without a lease');
     await page.gone('dialog');
     assert.deepEqual(await state(client, '/held'), ['owner', 0n]);
+  },
+
+  async 'Undo is not offered for the delete of another client'({ page, client }) {
+    await client.kv.put('/released', '', { ttlSeconds: 600 });
+    await page.go('#keys?key=/released');
+    await page.click('.panel button', 'Duplicate');
+    await page.read('.warning', 'this duplicate never expires');
+    await page.click('.editor button', 'Cancel');
+    await page.click('.panel button', 'Delete');
+    await client.kv.delete('/released');
+    await page.submit('Delete key');
+    assert.doesNotMatch(await page.read('.notice', 'already deleted'), /Undo/);
   },
 
   async 'Undo is offered after a lost response, and after its own failure'({ page, client }) {

@@ -36,11 +36,14 @@ export type CurrentVisitor = (record: ExportRecord, current: KeyValue | undefine
 /** `keys` is the default of --max-txn-ops. */
 const BATCH = { keys: 128, bytes: 524_288 };
 
-/** `kept`: the key has the record's value, and both have a lease. `leased`: the user must choose. */
+/** `kept`: the key stays as it is, for its lease. `leased`: the user must choose. */
 export function leaseVerdict(
   record: ExportRecord,
   current: KeyValue | undefined,
 ): 'free' | 'kept' | 'leased' {
+  // The key of a lock names its lease. Under a new one it has no owner, and only blocks the waiters.
+  const isLock = record.lease !== undefined && record.key.endsWith(`/${record.lease.id}`);
+  if (isLock && current === undefined) return 'kept';
   if (current === undefined || !isLeased({ current, target: undefined })) return 'free';
   return record.lease && bytesEqual(current.value, record.value) ? 'kept' : 'leased';
 }

@@ -52,7 +52,7 @@ export class Monitor {
     void this.poll();
   }
 
-  /** The reload leaves nothing of the user's in the page, its title or its address. */
+  /** The reload clears the page, its title and its address. A page cannot clear the browser's history. */
   logOut(): void {
     const { gateway } = this.store;
     gateway.setLogin(undefined);

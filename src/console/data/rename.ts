@@ -91,11 +91,10 @@ export class Rename {
     const { store, plan, task, outcomes } = this;
     const wanted = new Map<string, PlannedKey>();
     for (const planned of plan.keys) {
-      if (planned.targetRevision > 0 && !overwrites)
-        outcomes.set(planned.key, 'destination exists');
-      else if (planned.isTargetLeased && !overwritesLeased)
-        outcomes.set(planned.key, 'destination has a lease');
-      else wanted.set(planned.key, planned);
+      const { key, targetRevision, isTargetLeased } = planned;
+      if (targetRevision === 0 || (isTargetLeased ? overwritesLeased : overwrites))
+        wanted.set(key, planned);
+      else outcomes.set(key, isTargetLeased ? 'destination has a lease' : 'destination exists');
     }
     for await (const page of readSource(store, plan, task.signal)) {
       const items = page.flatMap((current) => {

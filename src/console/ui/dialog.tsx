@@ -80,6 +80,8 @@ export function DialogView({ dialog, close }: { dialog: Dialog; close: () => voi
               type="submit"
               class={kind === 'destructive' ? 'danger' : 'main'}
               disabled={task.isBusy || typed !== confirmation}
+              // The second half of a double click must not confirm the next step.
+              onClick={(event) => event.detail > 1 && event.preventDefault()}
             >
               {verb}
             </button>

@@ -29,7 +29,7 @@ import type { App, Dialog } from '../../ui/context.js';
 import { Field } from '../../ui/controls.js';
 import { download } from '../../ui/copy.js';
 import { LeaseChoice, PREVIEW_KEYS, Preview, totalsText } from './preview.js';
-import { offeringUndo, undoPrefixDelete, undoUnconfirmedDelete } from './undo-dialogs.js';
+import { DeleteAttempts, undoPrefixDelete, undoUnconfirmedDelete } from './undo-dialogs.js';
 
 function prefixField(prefix: string): VNode {
   return (
@@ -115,7 +115,7 @@ function confirmDeletion(
     modRevision: revision + 1,
   });
   const unconfirmed = undoUnconfirmedDelete(app, { prefix, revision, witness: keyValues[0] });
-  const attempt = offeringUndo(app, unconfirmed);
+  const attempts = new DeleteAttempts(app, unconfirmed);
   return {
     title: `Delete ${countOf(count, 'key')} ${scopeText(prefix)}`,
     body: (
@@ -137,7 +137,7 @@ function confirmDeletion(
         compare: form.text('force') ? [] : [isUnchanged],
         success: [newRequestOp({ requestDeleteRange: newDeleteRangeRequest(range) })],
       };
-      const { succeeded, responses, header } = await attempt(
+      const { succeeded, responses, header } = await attempts.await(
         app.gateway.client.once(kvMethods.txn, request, signal),
       );
       if (!succeeded)
@@ -145,7 +145,7 @@ function confirmDeletion(
           'Keys were written under this prefix after the preview. Nothing was deleted. Cancel and preview again.',
         );
       const deleted = responses[0].responseDeleteRange?.deleted ?? 0;
-      if (deleted === 0) return { text: 'The keys were already deleted.', undo: unconfirmed };
+      if (deleted === 0) return attempts.alreadyDeleted('The keys were already deleted.');
       const last = (header?.revision ?? 0) - 1;
       return {
         text: `Deleted ${countOf(deleted, 'key')} ${scopeText(prefix)} after revision ${last}.`,

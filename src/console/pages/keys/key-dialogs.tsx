@@ -5,24 +5,24 @@ import type { KeyValue } from '../../data/store.js';
 import { keyText } from '../../format/bytes.js';
 import { Diff } from '../../ui/code.js';
 import type { App, Dialog } from '../../ui/context.js';
-import { offeringUndo, undoKeyDelete } from './undo-dialogs.js';
+import { DeleteAttempts, undoKeyDelete } from './undo-dialogs.js';
 
 const CONFLICT = 'Another client modified this key. Nothing was written; cancel and review it.';
 
 export function deleteKey(app: App, seen: KeyValue): Dialog {
   const { key } = seen;
   const undo = undoKeyDelete(app, seen);
-  const attempt = offeringUndo(app, undo);
+  const attempts = new DeleteAttempts(app, undo);
   return {
     title: `Delete ${keyText(key)}`,
     body: 'Watchers are notified immediately. Previous values remain in the history until compaction.',
     verb: 'Delete key',
     kind: 'destructive',
     run: async () => {
-      const result = await attempt(app.store.write({ key, value: undefined, seen }));
+      const result = await attempts.await(app.store.write({ key, value: undefined, seen }));
       if (result.kind === 'written') return { text: `Deleted ${keyText(key)}.`, undo };
       if (result.current !== undefined) throw new Error(CONFLICT);
-      return { text: 'The key was already deleted.', undo };
+      return attempts.alreadyDeleted('The key was already deleted.');
     },
   };
 }
@@ -42,7 +42,7 @@ export function restoreValue(app: App, version: KeyValue, seen: KeyValue | undef
     body: (
       <>
         <Diff before={seen?.value} after={value} />
-        {lease && <p>The key returns to its lease, and is deleted when that ends.</p>}
+        {lease && <p>The key returns to its lease if that is still live.</p>}
       </>
     ),
     verb: 'Restore',

@@ -19,6 +19,8 @@ export interface Draft {
   readonly text: string;
   /** The version that the edit starts from. */
   readonly seen?: KeyValue;
+  /** It duplicates a key that has a lease. */
+  readonly isLeasedCopy?: boolean;
 }
 
 interface EditorProps {
@@ -143,6 +145,11 @@ export function KeyEditor({ draft, isNew = false, onEnd }: EditorProps): VNode {
             placeholder="No expiry"
           />
         </div>
+      )}
+      {draft.isLeasedCopy && (
+        <p class="warning">
+          The original has a lease. Without a TTL, this duplicate never expires.
+        </p>
       )}
       {isConflict && (
         <p class="warning" role="alert">

@@ -54,7 +54,11 @@ export function KeyPanel({
   // The editor lets the user change the duplicate before any client sees it.
   const startDuplicate = (): void =>
     onDuplicate && !obstacle
-      ? onDuplicate({ key: `${name}-copy`, text: text() })
+      ? onDuplicate({
+          key: `${name}-copy`,
+          text: text(),
+          isLeasedCopy: current?.lease !== undefined,
+        })
       : app.open(duplicate(app, name, 'key'));
 
   return (

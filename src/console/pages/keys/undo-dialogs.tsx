@@ -7,7 +7,7 @@ import type { KeyValue } from '../../data/store.js';
 import { findDelete, Restoration, type Skipped } from '../../data/undo.js';
 import { keyText } from '../../format/bytes.js';
 import { countOf, countText } from '../../format/quantities.js';
-import type { App, Dialog } from '../../ui/context.js';
+import type { App, Dialog, Notice } from '../../ui/context.js';
 
 const UNDO = {
   body: 'Keys get their previous values and leases. A key that exists again is not overwritten.',
@@ -18,17 +18,31 @@ const UNDO = {
 const UNKNOWN_OUTCOMES = ['Canceled', 'Unknown', 'DeadlineExceeded', 'Internal', 'Unavailable'];
 const RESTORED = 'Nothing was written: the cluster was restored after the delete.';
 
-/** Returns a function that awaits a delete, and offers `undo` if its outcome is unknown. */
-export function offeringUndo(
-  { notify }: App,
-  undo: Dialog,
-): <Result>(request: Promise<Result>) => Promise<Result> {
-  return (request) =>
-    request.catch((error) => {
-      const isUnknown = !(error instanceof EtcdError) || UNKNOWN_OUTCOMES.includes(error.codeName);
-      if (isUnknown) notify({ text: 'The delete may have been applied.', undo });
+/** Awaits the attempts of one delete, and offers `undo` if the outcome of one is unknown. */
+export class DeleteAttempts {
+  private readonly app: App;
+  private readonly undo: Dialog;
+  private isUnconfirmed = false;
+
+  constructor(app: App, undo: Dialog) {
+    this.app = app;
+    this.undo = undo;
+  }
+
+  await<Result>(request: Promise<Result>): Promise<Result> {
+    return request.catch((error) => {
+      if (!(error instanceof EtcdError) || UNKNOWN_OUTCOMES.includes(error.codeName)) {
+        this.isUnconfirmed = true;
+        this.app.notify({ text: 'The delete may have been applied.', undo: this.undo });
+      }
       throw error;
     });
+  }
+
+  /** For an attempt that found nothing to delete. Another client's delete is not to be undone. */
+  alreadyDeleted(text: string): Notice {
+    return this.isUnconfirmed ? { text, undo: this.undo } : text;
+  }
 }
 
 /** For a delete without a response. `witness` is one of its keys, as the preview at `revision` saw it. */
