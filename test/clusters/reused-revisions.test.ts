@@ -77,12 +77,16 @@ test('a recovery in place passes a restored cluster that is ahead of the clock',
 test('three members are restored twice to one point of a backup', async (t) => {
   const url = `file://${temporaryFolder(t, 'archive')}`;
   const cluster = await startCluster(t, { binaries: THREE, flags: [`--backup-url=${url}`] });
+  const untilListed = (revision) =>
+    eventually(async () => {
+      assert.match(etcdutl('backup', 'list', url).stdout, new RegExp(`to revision ${revision} `));
+    }, 500);
   const point = await write(cluster.member(0), 'saved');
+  // Otherwise the first base snapshot can be later than that point.
+  await untilListed(point);
   for (let round = 0; round < 2; round++) {
     const seen = await write(cluster.member(0), 'lost');
-    await eventually(async () => {
-      assert.match(etcdutl('backup', 'list', url).stdout, new RegExp(`to revision ${seen} `));
-    }, 500);
+    await untilListed(seen);
     await cluster.kill9();
     restoreAll(cluster.members, 'backup', 'restore', url, `--revision=${point}`, '--timeline=1');
     await cluster.start();
