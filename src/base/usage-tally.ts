@@ -26,7 +26,7 @@ interface Directory {
 export interface UsageSummary {
   readonly total: Directory | undefined;
   readonly prefixes: Directory[];
-  readonly largestKeys: KeySize[];
+  readonly largestKeys: (Omit<KeySize, 'historyBytes'> & { historyBytes?: number | undefined })[];
   readonly more: boolean;
   readonly incomplete: boolean;
 }

@@ -76,7 +76,7 @@ interface Login {
 export class Gateway {
   login: Login | undefined = JSON.parse(storage()?.getItem(LOGIN_ITEM) ?? 'null') ?? undefined;
   /** Whether the last login was with a token. It outlasts that login. */
-  prefersToken = (this.login?.isPasted ?? history.state?.prefersToken) === true;
+  prefersToken = (this.login?.isPasted ?? globalThis.history?.state?.prefersToken) === true;
   readonly pacer = new Pacer();
   private endpoint = CONSOLE;
   client = this.connect(this.endpoint);

@@ -3626,7 +3626,7 @@ export interface KeyUsageRequest {
   depth: number;
   limit: number;
   top: number;
-  withHistory: boolean;
+  withHistory?: boolean;
 }
 
 export function newKeyUsageRequest(init?: Partial<KeyUsageRequest>): KeyUsageRequest {
@@ -3654,13 +3654,13 @@ export function sizeKeyUsageRequest(m: KeyUsageRequest): number {
   if (m.depth !== 0) n += 1 + sizeVarint(m.depth);
   if (m.limit !== 0) n += 1 + sizeVarint(m.limit);
   if (m.top !== 0) n += 1 + sizeVarint(m.top);
-  if (m.withHistory) n += 1 + 1;
+  if ((m.withHistory ?? false)) n += 1 + 1;
   return n;
 }
 
 export function prependKeyUsageRequest(m: KeyUsageRequest, w: Writer): void {
-  if (m.withHistory) {
-    w.byte(m.withHistory ? 1 : 0);
+  if ((m.withHistory ?? false)) {
+    w.byte((m.withHistory ?? false) ? 1 : 0);
     w.byte(40);
   }
   if (m.top !== 0) {
@@ -3987,7 +3987,7 @@ export const PrefixUsageDescription: DescriptionOf<PrefixUsage> = /* @__PURE__ *
 export interface KeySize {
   key: string;
   liveBytes: number;
-  historyBytes: number;
+  historyBytes?: number;
 }
 
 export function newKeySize(init?: Partial<KeySize>): KeySize {
@@ -4009,13 +4009,13 @@ export function sizeKeySize(m: KeySize): number {
   let n = 0;
   if (m.key.length !== 0) n += 1 + sizeBlock(m.key.length);
   if (m.liveBytes !== 0) n += 1 + sizeVarint(m.liveBytes);
-  if (m.historyBytes !== 0) n += 1 + sizeVarint(m.historyBytes);
+  if ((m.historyBytes ?? 0) !== 0) n += 1 + sizeVarint((m.historyBytes ?? 0));
   return n;
 }
 
 export function prependKeySize(m: KeySize, w: Writer): void {
-  if (m.historyBytes !== 0) {
-    w.varint(m.historyBytes);
+  if ((m.historyBytes ?? 0) !== 0) {
+    w.varint((m.historyBytes ?? 0));
     w.byte(24);
   }
   if (m.liveBytes !== 0) {
