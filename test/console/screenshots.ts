@@ -1,5 +1,5 @@
 // `node dist/test/console/screenshots.js FOLDER` saves every page of the console with an empty, a
-// healthy, a degraded and a leaderless cluster. The pictures in docs/ come from it.
+// healthy, a degraded and a leaderless cluster. The pictures in docs/ come from it, through `optipng`.
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
