@@ -44,7 +44,7 @@ const CASES = {
     const file = [
       { key: '/app/instance', value: 'up', ttl: 5 },
       { key: '/app/leader', value: 'a', ttl: 5 },
-      { key: '/app/lock/3e', value: '', ttl: 900, lease: '3e' },
+      { key: '/app/lock/694d8b3e5c6f1a07', value: '', ttl: 900, lease: '694d8b3e5c6f1a07' },
       { key: '/app/setting', value: 'good' },
       { key: '/app/temporary', value: '', ttl: 600 },
     ];

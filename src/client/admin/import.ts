@@ -35,6 +35,8 @@ export type CurrentVisitor = (record: ExportRecord, current: KeyValue | undefine
 
 /** `keys` is the default of --max-txn-ops. */
 const BATCH = { keys: 128, bytes: 524_288 };
+/** As an export has it. A file of the user's own may name a lease `1`, for the key `servers/1`. */
+const GENERATED_LEASE_ID = /^-?[\da-f]{12,16}$/;
 
 /** `kept`: the key stays as it is, for its lease. `leased`: the user must choose. */
 export function leaseVerdict(
@@ -42,7 +44,8 @@ export function leaseVerdict(
   current: KeyValue | undefined,
 ): 'free' | 'kept' | 'leased' {
   // The key of a lock names its lease. Under a new one it has no owner, and only blocks the waiters.
-  const isLock = record.lease !== undefined && record.key.endsWith(`/${record.lease.id}`);
+  const id = record.lease?.id ?? '';
+  const isLock = GENERATED_LEASE_ID.test(id) && record.key.endsWith(`/${id}`);
   if (isLock && current === undefined) return 'kept';
   if (current === undefined || !isLeased({ current, target: undefined })) return 'free';
   return record.lease && bytesEqual(current.value, record.value) ? 'kept' : 'leased';

@@ -139,6 +139,11 @@ for (const [name, first, second] of [
     assert.equal(await ctl('import --include-leased', file).output(), 'imported 4 keys\n');
     assert.notEqual((await kv.get('leader')).lease, lease.id);
     await ctl('import', '{"key":"leader","value":"a"}').fails(/is on a live lease/);
+
+    const leased = (id) => JSON.stringify({ key: `new/${id}`, value: '', ttl: 600, lease: id });
+    const own = await ctl('import', `${leased('1')}\n${leased(lease.id.toString(16))}`).output();
+    assert.equal(own, 'imported 1 key, and skipped 1 key with leases\n');
+    assert.notEqual(await kv.get('new/1'), undefined);
   });
 
   test(`migrate from ${name} resumes after kill -9 and a compaction`, { skip }, async (t) => {
