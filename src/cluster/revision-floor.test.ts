@@ -3,7 +3,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RESTORE_STEP } from '../base/limits.js';
-import { CLOCK_MS_MIN, recoveredRevision, restoredRevision } from './revision-floor.js';
+import {
+  CLOCK_MS_MIN,
+  isAheadOfRaised,
+  recoveredRevision,
+  restoredRevision,
+} from './revision-floor.js';
 
 const NOW_MS = Date.UTC(2027, 0);
 const FLOOR = (NOW_MS / 1000) * 25_000;
@@ -42,4 +47,11 @@ test('a daily restore of the restored cluster stays exact for a century', () => 
   let revision = FLOOR;
   for (let day = 0; day < 36_500; day++) revision = restored(3, revision);
   assert.ok(Number.isSafeInteger(revision));
+});
+
+test('only a raised cluster refuses a watch from beyond its next revision', () => {
+  const raised = RESTORE_STEP / 2;
+  assert.equal(isAheadOfRaised(raised + 2, raised), true);
+  assert.equal(isAheadOfRaised(raised + 1, raised), false);
+  assert.equal(isAheadOfRaised(raised + 2, raised - 1), false);
 });
