@@ -21,6 +21,8 @@ test('each --cors entry that no browser can match gets a warning', () => {
     'http://127.0.0.1:8080',
     'http://localhost:*',
     'http://[fe80::1]:*',
+    'chrome-extension://abcdef',
+    'tauri://localhost',
   ];
   const unmatchable = [
     'https://*.test',
@@ -32,6 +34,7 @@ test('each --cors entry that no browser can match gets a warning', () => {
     'https://user@app.test',
     'https://app.test:443?query',
     'unix://app.test:80',
+    'moz-extension://*',
   ];
   assert.deepEqual(originsWarnedOf([...valid, ...unmatchable].join()), unmatchable.sort());
   assert.deepEqual(originsWarnedOf('*'), []);

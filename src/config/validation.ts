@@ -30,7 +30,7 @@ const REQUEST_BYTES_USUAL_MAX = 10 * 1024 ** 2;
 const QUOTA_BYTES_USUAL_MAX = 8 * 1024 ** 3;
 const TRACES_PER_MILLION_MAX = 1_000_000;
 /** An origin as browsers send it, or with `*` as its port. */
-const MATCHABLE_ORIGIN = /^https?:\/\/([a-z\d._-]+|\[[a-f\d:]+\])(:(\d+|\*))?$/;
+const MATCHABLE_ORIGIN = /^(?!unixs?:)[a-z\d+.-]+:\/\/([a-z\d._-]+|\[[a-f\d:]+\])(:(\d+|\*))?$/;
 /** What tells etcd that nobody wrote an address for clients. */
 export const ADVERTISE_MISSING =
   '--advertise-client-urls is required when --listen-client-urls is set explicitly';
@@ -91,7 +91,7 @@ function warnOfUnmatchableOrigins(read: OptionReader, log: Logger): undefined {
   for (const origin of read.urls('cors')) {
     if (origin === '*' || MATCHABLE_ORIGIN.test(origin)) continue;
     log.warn(
-      'this --cors entry matches no origin; list each origin as http(s)://HOST[:PORT] in lower-case ' +
+      'this --cors entry matches no origin; list each origin as SCHEME://HOST[:PORT] in lower-case ' +
         'ASCII, where only the port can be *',
       { origin },
     );

@@ -134,7 +134,7 @@ test('a browser that asks whether it may ask', () => {
 });
 
 test('a request of an unlisted origin is refused before it runs', () => {
-  const corsOrigins = ['https://ui.example', 'http://localhost:*', 'http://[::1]:*'];
+  const corsOrigins = ['https://ui.example', 'http://localhost:*', 'http://[::1]:*', 'app://ui'];
   const requests = [
     'POST /v3/kv/put HTTP/1.1',
     'POST /console/v3/kv/put HTTP/1.1',
@@ -152,6 +152,8 @@ test('a request of an unlisted origin is refused before it runs', () => {
     ['Origin: https://other.example\r\nX-Forwarded-Host: proxy', '403 no page'],
     ['Origin: https://ui.example', '204 https://ui.example'],
     ['Origin: http://localhost', '204 http://localhost'],
+    ['Origin: app://ui', '204 app://ui'],
+    ['Origin: app://other', '403 no page'],
     ['Origin: http://[::1]:5173', '204 http://[::1]:5173'],
     ['User-Agent: curl', '204 no page'],
     ['Sec-Fetch-Site: none', '204 no page'],

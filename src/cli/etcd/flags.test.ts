@@ -79,3 +79,10 @@ test('values', () => {
   ];
   for (const [text, value] of durations) assert.equal(parseDurationMs(text), value, text);
 });
+
+test('--cors takes the origins of browser extensions and desktop applications', () => {
+  const origins = 'chrome-extension://abcdef,https://app.example,tauri://localhost';
+  assert.equal(valuesOf(`--cors=${origins}`).get('cors'), origins);
+  for (const origin of ['null', 'file://', 'tauri://localhost/', 'http://a:1/', 'http://a:x'])
+    assert.notEqual(parseFlags([`--cors=${origin}`]).refusal, undefined, origin);
+});
