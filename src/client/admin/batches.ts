@@ -49,8 +49,3 @@ export function isTooLarge(error: unknown): boolean {
 export function exceedsLimit(error: unknown): boolean {
   return isTooLarge(error) || hasReason(error, 'tooManyOps');
 }
-
-/** Whether a tenant's `max-keys` or `max-bytes` has rejected a write. */
-export function exceedsQuota(error: unknown): boolean {
-  return error instanceof EtcdError && /tenant \S+ exceeded its quota/.test(error.message);
-}

@@ -8,12 +8,12 @@ import { bytesEqual, latin1 } from '../../base/bytes.js';
 import { CompareTarget, newCompare, newRequestOp } from '../../wire/gen/etcdserverpb.js';
 import type { RequestOptions } from '../calls/calls.js';
 import type { CoreScope } from '../core-scope.js';
-import { hasReason, invalidArgument } from '../calls/etcd-error.js';
+import { exceedsQuota, hasReason, invalidArgument } from '../calls/etcd-error.js';
 import type { KeyValue } from '../calls/key-value.js';
 import type { Keys } from '../calls/keys.js';
 import { deleteRequest, get, type Operation, putRequest } from '../calls/operations.js';
 import type { Condition } from '../keyspace/txn.js';
-import { batches, exceedsLimit, exceedsQuota, isTooLarge, writeInHalves } from './batches.js';
+import { batches, exceedsLimit, isTooLarge, writeInHalves } from './batches.js';
 import { mergeKeys, type Pages } from './key-merge.js';
 import { isLeased, separateExpired } from './lease-rule.js';
 

@@ -102,6 +102,11 @@ export function hasReason(error: unknown, ...reasons: readonly Reason[]): error 
   return error instanceof EtcdError && reasons.some((reason) => reason === error.reason);
 }
 
+/** Whether a tenant's `max-keys` or `max-bytes` has rejected a write. */
+export function exceedsQuota(error: unknown): boolean {
+  return error instanceof EtcdError && /tenant \S+ exceeded its quota/.test(error.message);
+}
+
 function reasonOfCode({ code, message }: GrpcStatus): Reason | undefined {
   // The gRPC channel ends the calls in flight with this text.
   if (message === 'grpc: the client connection is closing') return 'closed';

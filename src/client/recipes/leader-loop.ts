@@ -21,7 +21,7 @@ import { kvMethods } from '../../wire/gen/methods.js';
 import { isAccessLoss } from '../calls/access-loss.js';
 import { asCount, asFunction, REQUEST_CHECKS } from '../calls/arguments.js';
 import type { Caller } from '../calls/calls.js';
-import { EtcdError, hasReason, type Reason } from '../calls/etcd-error.js';
+import { EtcdError, exceedsQuota, hasReason, type Reason } from '../calls/etcd-error.js';
 import { keyText } from '../calls/keys.js';
 import { newLifetime, onAbort, whileLinked } from '../calls/signals.js';
 import { isTransient } from '../calls/transient.js';
@@ -231,7 +231,7 @@ export class LeaderLoop {
     if (!(error instanceof EtcdError)) return false;
     if (this.retriesDenial && isAccessLoss(error)) return true;
     const rule = RETRIED[error.code];
-    if (isTransient(this.caller.connection, error)) return true;
+    if (isTransient(this.caller.connection, error) || exceedsQuota(error)) return true;
     return typeof rule === 'object' ? hasReason(error, ...rule) : rule;
   }
 }

@@ -8,8 +8,8 @@
 // A copy gets no lease. Renewing a lease needs write permission for all of its keys, so one more key
 // could take the lease from its owner.
 
-import { batches, exceedsLimit, exceedsQuota, writeInHalves } from '../../client/admin/batches.js';
-import { hasReason } from '../../client/calls/etcd-error.js';
+import { batches, exceedsLimit, writeInHalves } from '../../client/admin/batches.js';
+import { exceedsQuota, hasReason } from '../../client/calls/etcd-error.js';
 import {
   CompareTarget,
   newCompare,

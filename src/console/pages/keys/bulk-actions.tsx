@@ -1,7 +1,7 @@
 // The dialogs that act on many keys. Each one that writes shows a preview first.
 
 import type { VNode } from 'preact';
-import { exceedsQuota } from '../../../client/admin/batches.js';
+import { exceedsQuota } from '../../../client/calls/etcd-error.js';
 import { isLeased } from '../../../client/admin/lease-rule.js';
 import {
   applyRollback,

@@ -1,7 +1,7 @@
 // The dialogs that rename or duplicate a key or a prefix: the form, the preview and the result.
 
 import type { VNode } from 'preact';
-import { exceedsQuota } from '../../../client/admin/batches.js';
+import { exceedsQuota } from '../../../client/calls/etcd-error.js';
 import type { Tone } from '../../data/cluster.js';
 import { explain } from '../../data/gateway.js';
 import type { KeyRange } from '../../data/key-set.js';
