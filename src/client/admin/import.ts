@@ -19,6 +19,7 @@ import { hasReason } from '../calls/etcd-error.js';
 import { batches, exceedsLimit, isTooLarge, writeInHalves } from './batches.js';
 import type { ExportRecord } from './export-lines.js';
 import { isLeased } from './lease-rule.js';
+import { isLockKey } from './lock-keys.js';
 
 export interface ImportTarget {
   txn(request: Partial<TxnRequest>): Promise<TxnResponse>;
@@ -36,19 +37,25 @@ export type CurrentVisitor = (record: ExportRecord, current: KeyValue | undefine
 /** `keys` is the default of --max-txn-ops. */
 const BATCH = { keys: 128, bytes: 524_288 };
 /** As an export has it. A file of the user's own may name a lease `1`, for the key `servers/1`. */
-const GENERATED_LEASE_ID = /^-?[\da-f]{12,16}$/;
+const GENERATED_LEASE_ID = /^(-?)([\da-f]{12,16})$/;
+const BARRIER_KEY = /\/waiters\/\d{18,}$/;
 
 /** `kept`: the key stays as it is, for its lease. `leased`: the user must choose. */
 export function leaseVerdict(
   record: ExportRecord,
   current: KeyValue | undefined,
 ): 'free' | 'kept' | 'leased' {
-  // The key of a lock names its lease. Under a new one it has no owner, and only blocks the waiters.
-  const id = record.lease?.id ?? '';
-  const isLock = GENERATED_LEASE_ID.test(id) && record.key.endsWith(`/${id}`);
-  if (isLock && current === undefined) return 'kept';
-  if (current === undefined || !isLeased({ current, target: undefined })) return 'free';
+  if (current === undefined) return blocksWaiters(record) ? 'kept' : 'free';
+  if (!isLeased({ current, target: undefined })) return 'free';
   return record.lease && bytesEqual(current.value, record.value) ? 'kept' : 'leased';
+}
+
+/** Under a new lease, the key of a lock or of a barrier's member would have no owner. */
+function blocksWaiters({ key, lease }: ExportRecord): boolean {
+  const [, sign, digits] = GENERATED_LEASE_ID.exec(lease?.id ?? '') ?? [];
+  if (digits === undefined) return false;
+  const magnitude = BigInt(`0x${digits}`);
+  return BARRIER_KEY.test(key) || isLockKey(key, sign === '-' ? -magnitude : magnitude);
 }
 
 /**

@@ -5,7 +5,7 @@
 import { shellWord } from '../../base/operator-advice.js';
 import type { TenantInfo } from '../../wire/gen/etcdts.js';
 
-const STORED_KEY = /^__tenants\/([A-Za-z0-9][\w.-]{0,62})\/([0-7][0-9a-f]{15})\/keys\//;
+export const STORED_KEY = /^__tenants\/([A-Za-z0-9][\w.-]{0,62})\/([0-7][0-9a-f]{15})\/keys\//;
 
 interface DeletedTenant
   extends Pick<TenantInfo, 'name' | 'prefix' | 'maxBytes' | 'maxKeys' | 'maxRps'> {

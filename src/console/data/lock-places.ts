@@ -1,12 +1,7 @@
 // Where a lease's keys are in the wait queues of locks and elections. The oldest keys below NAME/ hold
-// the lock, and these keys queue:
-//
-//   NAME/LEASE                       a lock or an election; the lease ID is hexadecimal
-//   NAME/read/ID, NAME/write/ID      a read-write lock
-//   NAME/permits-N-ID                a semaphore
+// the lock.
 
-import { parseTenantKey } from '../format/tenant-key.js';
-import { hexOf } from './cluster.js';
+import { isLockKey, READ_WRITE_KEY, SEMAPHORE_KEY } from '../../client/admin/lock-keys.js';
 import type { Lease } from './leases.js';
 import { type KeyValue, rangeOfPrefix, type Store } from './store.js';
 
@@ -18,8 +13,6 @@ export interface LockPlace {
 
 const QUEUE_KEYS_MAX = 200;
 const LOCKS_PER_LEASE_MAX = 5;
-const READ_WRITE_KEY = /\/(read|write)\/\d{18,}$/;
-const SEMAPHORE_KEY = /\/permits-(\d+)-\d+$/;
 
 /** By key. A queue that the user may not read is left out. */
 export async function readLockPlaces(
@@ -29,7 +22,7 @@ export async function readLockPlaces(
 ): Promise<Map<string, LockPlace>> {
   const keys = leases
     .flatMap(({ id, keys }) =>
-      keys.filter((key) => isQueued(key, id)).slice(0, LOCKS_PER_LEASE_MAX),
+      keys.filter((key) => isLockKey(key, BigInt(id))).slice(0, LOCKS_PER_LEASE_MAX),
     )
     .filter((key) => store.readable.covers(rangeOfPrefix(queueOf(key))));
   const prefixes = [...new Set(keys.map(queueOf))];
@@ -56,17 +49,6 @@ function holdersOf(key: string, queue: readonly KeyValue[]): number {
   if (!READ_WRITE_KEY.test(key)) return Number(SEMAPHORE_KEY.exec(key)?.[1] ?? 1);
   const writer = queue.findIndex((one) => READ_WRITE_KEY.exec(one.key)?.[1] === 'write');
   return writer < 0 ? Infinity : Math.max(1, writer);
-}
-
-function isQueued(key: string, leaseId: string): boolean {
-  return READ_WRITE_KEY.test(key) || SEMAPHORE_KEY.test(key) || isNamedAfter(key, leaseId);
-}
-
-/** A tenant knows its lease by another ID than root does (api/tenants/leases.ts). */
-function isNamedAfter(stored: string, leaseId: string): boolean {
-  const { key = stored, tenantId = 0n } = parseTenantKey(stored) ?? {};
-  const id = BigInt(leaseId);
-  return key.endsWith(`/${hexOf(String(id === tenantId ? id : id ^ tenantId))}`);
 }
 
 function queueOf(key: string): string {

@@ -3,9 +3,8 @@
 
 import { keyText } from './bytes.js';
 
-export interface TenantKey {
+interface TenantKey {
   readonly tenant: string;
-  readonly tenantId: bigint;
   /** The key as the tenant sees it, or '' for an owner key. */
   readonly key: string;
   readonly isOwnerKey: boolean;
@@ -16,15 +15,15 @@ export interface KeyLabel {
   readonly text: string;
 }
 
-const STORED = /^__tenants\/([A-Za-z0-9][\w.-]{0,62})\/([0-7][0-9a-f]{15})\/(keys\/|leases\/|$)/;
+const STORED = /^__tenants\/([A-Za-z0-9][\w.-]{0,62})\/[0-7][0-9a-f]{15}\/(keys\/|leases\/|$)/;
 
 /** Also takes a prefix that includes the tenant's ID. */
-export function parseTenantKey(stored: string): TenantKey | undefined {
-  const [prefix, tenant, id, folder] = STORED.exec(stored) ?? [];
+function parseTenantKey(stored: string): TenantKey | undefined {
+  const [prefix, tenant, folder] = STORED.exec(stored) ?? [];
   if (prefix === undefined) return undefined;
   const isOwnerKey = folder === 'leases/';
   const key = isOwnerKey ? '' : stored.slice(prefix.length);
-  return { tenant, tenantId: BigInt(`0x${id}`), key, isOwnerKey };
+  return { tenant, key, isOwnerKey };
 }
 
 /** Shows a key from `offset` on. If that part includes a tenant's ID, its name replaces the prefix. */

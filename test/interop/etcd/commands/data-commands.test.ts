@@ -146,6 +146,27 @@ for (const [name, first, second] of [
     assert.notEqual(await kv.get('new/1'), undefined);
   });
 
+  test(`import on ${name} creates no released lock of any kind`, { skip }, async (t) => {
+    const { ctl, kv, client } = await start(t, first);
+    const handles = [
+      await client.lock('lock'),
+      await client.semaphore('semaphore', 2).acquire(),
+      await client.readWriteLock('read').readLock(),
+      await client.readWriteLock('write').writeLock(),
+      await client.doubleBarrier('barrier', 1).enter(),
+    ];
+    await kv.put('ttl', '', { ttlSeconds: 600 });
+    await kv.put('permanent/permits-1-1', '');
+    const file = await ctl('export').output();
+    for (const handle of handles) await handle[Symbol.asyncDispose]();
+    await kv.delete({ prefix: '' });
+    await ctl('import', file).output();
+    assert.deepEqual(
+      (await kv.list({ prefix: '' })).kvs.map(({ key }) => key),
+      ['barrier/ready', 'permanent/permits-1-1', 'ttl'],
+    );
+  });
+
   test(`migrate from ${name} resumes after kill -9 and a compaction`, { skip }, async (t) => {
     const [from, to] = await Promise.all([start(t, first), start(t, second)]);
     await from.fill('a/');
