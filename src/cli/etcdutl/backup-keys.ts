@@ -78,7 +78,7 @@ function withRange<Result>(
     const { timeline } = range;
     if (timeline.clusterId !== clusterId && call.flags.text('timeline') === '') {
       throw new BackupError(
-        `the backup belongs to cluster ${timeline.clusterId}, not to this cluster (${clusterId}); pass --timeline ${timeline.number} to use it anyway`,
+        `timeline ${timeline.number} of the backup belongs to cluster ${timeline.clusterId}, not to this cluster (${clusterId}); if this cluster was recovered or restored from it, pass --timeline ${timeline.number}`,
       );
     }
     return use(archive, range);

@@ -139,6 +139,12 @@ test('a restored cluster begins a timeline, and an unrelated cluster is refused'
     await etcdutlBackup('restore', url, `--data-dir=${heir.dataDir}.again`),
     /revision 1004 /,
   );
+
+  // The restored cluster has another ID than the timeline that it came from.
+  const undo = (flags = '') =>
+    new EtcdctlProcess(heir.clientUrl, `undo 3 --from-backup=${url} ${flags}`.trim());
+  await undo().fails(/if this cluster was recovered or restored from it, pass --timeline 1/);
+  assert.match(await undo('--timeline=1').output(), /skip "k": it has changed since/);
 });
 
 test('a failed restore names the cause and leaves no data directory', async (t) => {

@@ -59,7 +59,7 @@ const CASES = {
       'create "s/plain"',
       'skip "s/again": it has changed since',
       'skip "s/newer": it has changed since',
-      'skip "s/live": it is on a live lease',
+      'skip "s/live": its earlier version has a live lease',
       'skip "s/ended": its lease has ended',
       '1 to create, 0 to change, 0 to delete, 4 skipped, 0 unchanged',
     ]);

@@ -43,7 +43,13 @@ export interface PlanRun {
 
 export function withoutLeased(plan: RollbackPlan): [RollbackPlan, Skip[]] {
   const changes = plan.changes.filter((change) => !isLeased(change));
-  return [{ ...plan, changes }, skipsOf(plan.changes.filter(isLeased), 'it is on a live lease')];
+  const skips = plan.changes.filter(isLeased).map((change) => ({
+    change,
+    reason: change.current?.lease
+      ? 'it is on a live lease'
+      : 'its earlier version has a live lease',
+  }));
+  return [{ ...plan, changes }, skips];
 }
 
 export function skipsOf(changes: readonly RollbackChange[], reason: string): Skip[] {
