@@ -20,6 +20,7 @@ const OUTAGE_HANDLE_WAIT_MS = 100;
 const OUTAGE_CLIENT_WAIT_MS = 1000;
 /** A proposal that a failed leader has dropped gets no response for longer than `WAIT_MS`. */
 const REVOKE_ATTEMPT_MS = 1500;
+const STILL_RUNNING = 'a function of withLock or runWhileLeader is still running';
 
 interface OwnLease {
   readonly id: bigint;
@@ -125,8 +126,9 @@ export class Shutdown {
       if (error.code === Code.canceled) return;
       const isOutage = isTransient(this.caller.connection, error);
       if (isOutage && timeoutMs === WAIT_MS) this.outageUntilUs = this.nowUs + OUTAGE_MS * 1000;
+      const cause = this.hasBegun && this.works.size > 0 ? STILL_RUNNING : error.message;
       warnOnce(
-        `etcdclient: could not release ${subject} (${error.message}); the keys may stay until the lease's TTL has passed`,
+        `etcdclient: could not release ${subject} (${cause}); the keys may stay until the lease's TTL has passed`,
       );
     } finally {
       this.waits.delete(own);

@@ -92,7 +92,7 @@ for (const [workMs, keysLeft] of [
     const disposal = warningsOf(() => dispose(client));
     await cluster.sleep(1900);
     assert.equal((await keysOf(other)).length, 1);
-    await disposal;
+    assert.equal(/runWhileLeader is still running\)/.test(await disposal), keysLeft > 0);
     assert.ok(cluster.nowMs - startMs < 5100);
     assert.equal((await keysOf(other)).length, keysLeft);
   });
