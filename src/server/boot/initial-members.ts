@@ -16,7 +16,7 @@ import { type BootstrapPorts, LOST_DATA_REMEDY } from './join.js';
 import { askReport, type PeerReport } from '../origin/peer-report.js';
 
 export const RESTORED_REMEDY = `if --data-dir is right, ${JOIN_ADVICE}. ${SECOND_CLUSTER_SECTION}`;
-const WAIT_HINT = `This member has no data, and bootstraps when all initial members confirm that the cluster is new. If it has run before, check --data-dir and its mount; if its data is lost, see ${RECOVERY_PAGE}. If this is the first start of the cluster and that member cannot start, start the others with --initial-cluster-wait=false`;
+const WAIT_HINT = `This member has no data, and bootstraps when all initial members confirm that the cluster is new. If it has run before, check --data-dir and its mount; if its data is lost, see ${RECOVERY_PAGE}. If this is the first start of the cluster and that member cannot start, start each waiting member with --initial-cluster-wait=false`;
 const WAIT_LOG_INTERVAL_US = 30_000_000;
 
 interface Inquiry {
