@@ -41,6 +41,12 @@ const PEER: Port = {
   ],
 };
 
+const CLIENT_TLS_LISTENERS: readonly OptionName[] = [
+  'listen-client-urls',
+  'listen-client-http-urls',
+  'listen-metrics-urls',
+];
+
 const AUTO_TLS_PEERS_NOTE =
   '. In a running cluster, keep auto TLS: a member that verifies certificates is cut off from those with auto TLS';
 
@@ -76,8 +82,7 @@ function portError(read: OptionReader, port: Port): string | undefined {
   const fileSettings = [...checks, ...trust];
 
   if (!hasSecureUrl(read, port)) {
-    const servesMetrics = port === CLIENT && secureUrl(read.urls('listen-metrics-urls'));
-    const ignored = servesMetrics ? fileSettings : [...fileSettings, ...certificate];
+    const ignored = [...fileSettings, ...certificate];
     return ignored.length === 0 ? undefined : plaintextError(read, port, ignored);
   }
   const isSelfSigned = certificate.every((name) => name === `${prefix}auto-tls`);
@@ -92,8 +97,8 @@ function portError(read: OptionReader, port: Port): string | undefined {
 }
 
 function hasSecureUrl(read: OptionReader, port: Port): boolean {
-  const httpUrls = port === CLIENT ? read.urls('listen-client-http-urls') : [];
-  return secureUrl([...read.urls(port.listen), ...httpUrls]) !== undefined;
+  const flags = port === CLIENT ? CLIENT_TLS_LISTENERS : [port.listen];
+  return secureUrl(flags.flatMap((name) => read.urls(name))) !== undefined;
 }
 
 function plaintextError(read: OptionReader, port: Port, ignored: readonly OptionName[]): string {

@@ -75,13 +75,14 @@ test('a TLS setting needs an https URL, a certificate file and a trusted CA', as
   }
 });
 
-test('one https URL is enough, and the metrics port needs only the certificate', async () => {
+test('one https URL is enough, also that of the metrics port', async () => {
   const mutual = `${PAIR} --trusted-ca-file=ca --client-cert-auth`;
   const metrics = `${PLAIN} --listen-metrics-urls=https://127.0.0.1:3`;
   await settingsOf(`${MIXED} ${mutual}`);
   await settingsOf(`${PLAIN} --listen-client-http-urls=https://127.0.0.1:3 ${mutual}`);
   await settingsOf(`${metrics} ${PAIR}`);
-  await assertRefused(/^--client-cert-auth, --trusted-ca-file cannot/, `${metrics} ${mutual}`);
+  await settingsOf(`${metrics} ${mutual}`);
+  await assertRefused(/without --trusted-ca-file/, `${metrics} ${PAIR} --client-cert-auth`);
   await assertRefused(
     /^--peer-auto-tls cannot/,
     `${metrics} ${PAIR} ${PEER_PLAIN} --peer-auto-tls`,
