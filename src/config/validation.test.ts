@@ -23,6 +23,7 @@ test('each --cors entry that no browser can match gets a warning', () => {
     'http://[fe80::1]:*',
     'chrome-extension://abcdef',
     'tauri://localhost',
+    'safari-web-extension://3F2A-BB11',
   ];
   const unmatchable = [
     'https://*.test',

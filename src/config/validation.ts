@@ -17,6 +17,7 @@ import { bindComplaint, hostComplaint, portComplaint } from './listen-addresses.
 import { splitComplaint } from './listen-settings.js';
 import { ignoredLoginError } from './login-coverage.js';
 import type { OptionReader } from './option-reader.js';
+import { APPLICATION_SCHEME } from './option-values.js';
 import { peerTlsComplaint } from './peer-tls-settings.js';
 import { modeComplaint, retentionComplaint } from './retention.js';
 import { scalingError } from './scaling-settings.js';
@@ -30,7 +31,7 @@ const REQUEST_BYTES_USUAL_MAX = 10 * 1024 ** 2;
 const QUOTA_BYTES_USUAL_MAX = 8 * 1024 ** 3;
 const TRACES_PER_MILLION_MAX = 1_000_000;
 /** An origin as browsers send it, or with `*` as its port. */
-const MATCHABLE_ORIGIN = /^(?!unixs?:)[a-z\d+.-]+:\/\/([a-z\d._-]+|\[[a-f\d:]+\])(:(\d+|\*))?$/;
+const MATCHABLE_ORIGIN = /^https?:\/\/([a-z\d._-]+|\[[a-f\d:]+\])(:(\d+|\*))?$/;
 /** What tells etcd that nobody wrote an address for clients. */
 export const ADVERTISE_MISSING =
   '--advertise-client-urls is required when --listen-client-urls is set explicitly';
@@ -90,6 +91,7 @@ function warnOfPortReuse(read: OptionReader, log: Logger): undefined {
 function warnOfUnmatchableOrigins(read: OptionReader, log: Logger): undefined {
   for (const origin of read.urls('cors')) {
     if (origin === '*' || MATCHABLE_ORIGIN.test(origin)) continue;
+    if (APPLICATION_SCHEME.test(origin) && !origin.includes('*')) continue;
     log.warn(
       'this --cors entry matches no origin; list each origin as SCHEME://HOST[:PORT] in lower-case ' +
         'ASCII, where only the port can be *',

@@ -83,6 +83,11 @@ test('values', () => {
 test('--cors takes the origins of browser extensions and desktop applications', () => {
   const origins = 'chrome-extension://abcdef,https://app.example,tauri://localhost';
   assert.equal(valuesOf(`--cors=${origins}`).get('cors'), origins);
-  for (const origin of ['null', 'file://', 'tauri://localhost/', 'http://a:1/', 'http://a:x'])
-    assert.notEqual(parseFlags([`--cors=${origin}`]).refusal, undefined, origin);
+  for (const [origin, cause] of [
+    ['null', /scheme must be/],
+    ['htps://app.example', /scheme must be/],
+    ['file://', /must have a host/],
+    ['tauri://localhost/', /and no path/],
+  ])
+    assert.match(JSON.stringify(parseFlags([`--cors=${origin}`]).refusal), cause);
 });
