@@ -25,6 +25,12 @@ test('the key of a released lock is not created again', () => {
     assert.equal(verdictOf(key, id), 'kept', key);
 });
 
+test('a key that exists keeps a live lease', () => {
+  const record = { key: 'k', value: Uint8Array.of(1), lease: { id: '1', ttl: 60 } };
+  const beside = (lease, value) => leaseVerdict(record, { lease, value: Uint8Array.of(value) });
+  assert.deepEqual([beside(0n, 1), beside(7n, 1), beside(7n, 2)], ['free', 'kept', 'leased']);
+});
+
 test('other absent keys are created', () => {
   for (const [key, id] of [
     ['servers/1', '1'],

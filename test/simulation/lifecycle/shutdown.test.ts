@@ -212,7 +212,7 @@ scenario('a revocation that is denied causes a warning', 1, async (cluster, othe
   await other.users.add('root', 'secret');
   await other.users.grantRole('root', 'root');
   await other.auth.enable();
-  assert.match(await warningsOf(() => dispose(client)), /could not release the client's sessions/);
+  assert.match(await warningsOf(() => dispose(client)), /client's sessions \(etcdserver: /);
 });
 
 scenario(
