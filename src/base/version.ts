@@ -15,7 +15,7 @@ export const SERVER_VERSION: SemanticVersion = { major: 3, minor: 7, patch: 5 };
 export const MIN_PEER_VERSION: SemanticVersion = { major: 3, minor: 5, patch: 0 };
 
 /** The release of etcd-ts. A test keeps it equal to the version in package.json. */
-export const RELEASE = '1.1.0';
+export const RELEASE = '2.0.0';
 
 /** undefined: not `X.Y.Z` (a pre-release suffix is dropped). */
 export function parseVersion(text: string): SemanticVersion | undefined {
