@@ -9,22 +9,8 @@ export const NAMES_FILE = 'names.txt';
 const { compare } = new Intl.Collator('en', { numeric: true });
 export const NEWEST_RELEASE = readdirSync(RELEASES).sort(compare).at(-1);
 
-/** The names of a release that the next one removes. Its user docs must not show them. */
-const REMOVED = {
-  '1.1.0': [
-    'peer /members/origin',
-    'type etcd-ts/client bytesOf',
-    'type etcd-ts/client deleteRequest',
-    'type etcd-ts/client deletionOf',
-    'type etcd-ts/client getRequest',
-    'type etcd-ts/client leaseIdOf',
-    'type etcd-ts/client listOf',
-    'type etcd-ts/client listRequest',
-    'type etcd-ts/client putOf',
-    'type etcd-ts/client putRequest',
-  ],
-};
-export const REMOVED_NAMES: readonly string[] = REMOVED[NEWEST_RELEASE] ?? [];
+/** The names of that release that the next one removes. Its user docs must not show them. */
+export const REMOVED_NAMES: readonly string[] = [];
 
 export function recordedNames(): string[] {
   return readFileSync(join(RELEASES, NEWEST_RELEASE, NAMES_FILE), 'utf8')

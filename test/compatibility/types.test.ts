@@ -12,8 +12,8 @@ import { TYPED_PROGRAM } from './typed-program.js';
 
 /** Each new error adds to these unions. */
 const GROWING = ['read Reason', 'read ClientReason'];
-/** What a mock of a release lacks today. "TypeScript programs" in docs/internals/PACKAGE.md names each. */
-const UNAVOIDABLE = { '1.1.0': ['write Registration.update'] };
+/** What a mock of that release lacks today. "TypeScript programs" in docs/internals/PACKAGE.md names each. */
+const UNAVOIDABLE = [];
 const RELEASED = '/released';
 
 const importing = (root) =>
@@ -35,7 +35,7 @@ test(`each export of ${NEWEST_RELEASE} can be read and written as before`, () =>
   assert.ok(count > 40, `only ${count} exports were compared`);
   assert.deepEqual(
     new Set(differences(program).filter((one) => !GROWING.includes(one))),
-    new Set(UNAVOIDABLE[NEWEST_RELEASE]),
+    new Set(UNAVOIDABLE),
   );
 });
 
