@@ -50,7 +50,7 @@ const BROWSER_ROOM = 'console';
 const PORTABLE_ROOM = 'format';
 /** The web client and its messages, the code that etcdctl shares, and the types of the console's routes. */
 const BROWSER_MAY_IMPORT =
-  /^src\/(format\/.*|base\/operator-advice|client\/(web\/(web|gateway|json-messages)|admin\/(doctor\/.*|rollback|undo|import|lease-rule|tenant-recovery|export-lines|export-parser|batches|traffic)|calls\/(etcd-error|response-stream))|wire\/(console-messages|method|gen\/.*))\.ts$/;
+  /^src\/(format\/.*|base\/operator-advice|client\/(web\/(web|gateway|json-messages)|admin\/(doctor\/.*|rollback|undo|import|lease-rule|lock-keys|tenant-recovery|export-lines|export-parser|batches|traffic)|calls\/(etcd-error|response-stream))|wire\/(console-messages|method|gen\/.*))\.ts$/;
 
 /** Rooms that may use promises and Node at their edge. */
 const EDGE_ROOMS = new Set(['cli', 'embed', 'client']);
