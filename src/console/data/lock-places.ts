@@ -2,6 +2,7 @@
 // the lock.
 
 import { isLockKey, READ_WRITE_KEY, SEMAPHORE_KEY } from '../../client/admin/lock-keys.js';
+import { parseTenantKey } from '../format/tenant-key.js';
 import type { Lease } from './leases.js';
 import { type KeyValue, rangeOfPrefix, type Store } from './store.js';
 
@@ -22,7 +23,7 @@ export async function readLockPlaces(
 ): Promise<Map<string, LockPlace>> {
   const keys = leases
     .flatMap(({ id, keys }) =>
-      keys.filter((key) => isLockKey(key, BigInt(id))).slice(0, LOCKS_PER_LEASE_MAX),
+      keys.filter((key) => isQueued(key, id)).slice(0, LOCKS_PER_LEASE_MAX),
     )
     .filter((key) => store.readable.covers(rangeOfPrefix(queueOf(key))));
   const prefixes = [...new Set(keys.map(queueOf))];
@@ -49,6 +50,11 @@ function holdersOf(key: string, queue: readonly KeyValue[]): number {
   if (!READ_WRITE_KEY.test(key)) return Number(SEMAPHORE_KEY.exec(key)?.[1] ?? 1);
   const writer = queue.findIndex((one) => READ_WRITE_KEY.exec(one.key)?.[1] === 'write');
   return writer < 0 ? Infinity : Math.max(1, writer);
+}
+
+/** The owner key of a tenant's lease is named after it too. */
+function isQueued(key: string, leaseId: string): boolean {
+  return isLockKey(key, BigInt(leaseId)) && !parseTenantKey(key)?.isOwnerKey;
 }
 
 function queueOf(key: string): string {

@@ -3,7 +3,7 @@
 
 import { keyText } from './bytes.js';
 
-interface TenantKey {
+export interface TenantKey {
   readonly tenant: string;
   /** The key as the tenant sees it, or '' for an owner key. */
   readonly key: string;
@@ -18,7 +18,7 @@ export interface KeyLabel {
 const STORED = /^__tenants\/([A-Za-z0-9][\w.-]{0,62})\/[0-7][0-9a-f]{15}\/(keys\/|leases\/|$)/;
 
 /** Also takes a prefix that includes the tenant's ID. */
-function parseTenantKey(stored: string): TenantKey | undefined {
+export function parseTenantKey(stored: string): TenantKey | undefined {
   const [prefix, tenant, folder] = STORED.exec(stored) ?? [];
   if (prefix === undefined) return undefined;
   const isOwnerKey = folder === 'leases/';
