@@ -62,7 +62,11 @@ export const EXPECTED: readonly Expected[] = [
       'No production member serves the snapshot before the others start, so the delete stays.',
   },
   ...(['no single true step', 'not healthy'] as const).map((kind) => ({
-    runs: runs('restore after a recovery: step', '1 on x', '2 on a', '2 on d', '2 on x', '3 on a'),
+    runs: [
+      ...runs('restore after a recovery: step 1', ...on('dx')),
+      ...runs('restore after a recovery: step 2', ...on('adx')),
+      'restore after a recovery: step 3 on a',
+    ],
     kind,
     reason:
       'A member was restored on the wrong machine. It passes for the host that still has the recovered data, so the restored members elect a leader instead of waiting for that host. That host stops them if it has not yet noticed the loss of its quorum.',
