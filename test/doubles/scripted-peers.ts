@@ -170,6 +170,7 @@ export class ScriptedPeers {
         'x-etcd-cluster-id': clusterId,
         'x-etcd-history': history,
         'x-etcd-recovered-from': source,
+        'x-etcd-predecessors': response.predecessors,
       })[name];
     return this.time.after(delayMs, () => done({ status, header, body: utf8(body) }));
   }

@@ -5,6 +5,7 @@
 
 import { utf8 } from '../../base/bytes.js';
 import { isEtcdError } from '../../base/errors.js';
+import { hex } from '../../base/units.js';
 import { SERVER_VERSION, versionText } from '../../base/version.js';
 import type { GrpcServer } from '../../rpc/grpc/grpc-server.js';
 import type { HttpExchange, HttpHeader } from '../../rpc/http/http-exchange.js';
@@ -16,8 +17,9 @@ import {
   QUOTA_HEADER,
 } from '../../server/membership/implementations.js';
 import { HISTORY_HEADER } from '../../peer/ports.js';
+import { storedPredecessors } from '../../cluster/predecessors.js';
 import { recoverySourceOf } from '../../cluster/restore-source.js';
-import { SOURCE_HEADER } from '../../server/origin/peer-report.js';
+import { PREDECESSORS_HEADER, SOURCE_HEADER } from '../../server/origin/peer-report.js';
 import { REPAIR_PATH } from '../../server/repair/protocol.js';
 import { MeteredSocket } from '../console/metered-socket.js';
 import { addConsoleRoutes } from '../console/routes.js';
@@ -142,6 +144,9 @@ function members(server: PeerServer, exchange: HttpExchange): void {
   const greeting = exchange.header(HISTORY_HEADER.toLowerCase()) && server.admission.greeting();
   const history: HttpHeader[] = greeting ? [[HISTORY_HEADER, greeting]] : [];
   const source = greeting && recoverySourceOf(server.state.backend);
-  if (source) history.push([SOURCE_HEADER, JSON.stringify(source)]);
+  if (source) {
+    const ids = storedPredecessors(server.state.backend).map(({ id }) => hex(id));
+    history.push([SOURCE_HEADER, JSON.stringify(source)], [PREDECESSORS_HEADER, ids.join()]);
+  }
   exchange.respond(200, [JSON_TYPE, clusterHeader(server), ...history], body);
 }

@@ -33,9 +33,10 @@ const startingFor = (requests, delayMs = 0, body = '') => ({
   '/downgrade/enabled': () => (requests-- > 0 ? { status: 503, delayMs, body } : { body: 'false' }),
 });
 
-function recovered(clusterId) {
+function recovered(clusterId, predecessors = undefined) {
   const peer = quorum('5', { clusterId: 7n });
   peer['/members'].source = JSON.stringify({ clusterId, startRevision: 10 });
+  peer['/members'].predecessors = predecessors;
   return peer;
 }
 
@@ -152,6 +153,8 @@ test('only a peer of this cluster that serves a linearizable read prevents the f
       ['another cluster', { 2: quorum('1 2 3', { clusterId: 7n }) }, 'force'],
       ['a recovery of this one', { 2: recovered('c1') }, /^refuse .*has a quorum/],
       ['a recovery of another', { 2: recovered('c2') }, 'force'],
+      ['a recovery of its recovery', { 2: recovered('c2', '3,1,2') }, /^refuse .*has a quorum/],
+      ['a recovery of other members', { 2: recovered('c2', '11,2') }, 'force'],
       ['no member list', { 2: { ...quorum(), '/members': undefined } }, 'force'],
       [
         'came back empty',

@@ -53,7 +53,9 @@ export function searchQuorum(
   const announcement = encodeAnnouncement({ ...position, scope, id: own.id });
   const isCopy = isForced && own.isMoved;
   const isRelated = (report: PeerReport): boolean =>
-    !isForced || [hex(report.clusterId), report.source?.clusterId].includes(clusterId);
+    !isForced ||
+    [hex(report.clusterId), report.source?.clusterId].includes(clusterId) ||
+    (report.predecessorIds ?? []).includes(hex(own.id));
   const startUs = host.clock.monotonicUs();
   const elections = (): number =>
     (host.clock.monotonicUs() - startUs) / 1000 / member.electionTimeoutMs;

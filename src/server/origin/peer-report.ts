@@ -12,11 +12,14 @@ import type { Standing } from './comparison.js';
 /** The body of the 503 from a member that has a WAL, and does not know its history yet. */
 export const LOADING = 'the member is starting: it is loading its data\n';
 export const SOURCE_HEADER = 'x-etcd-recovered-from';
+export const PREDECESSORS_HEADER = 'x-etcd-predecessors';
 
 export interface PeerReport extends RunningCluster {
   /** Undefined for Go etcd. */
   readonly standing: Standing | undefined;
   readonly source?: RecoverySource | undefined;
+  /** In hex. They cover every earlier recovery, and `source` only the latest. */
+  readonly predecessorIds?: readonly string[] | undefined;
 }
 
 const STANDING = /^(leader|follower|leaderless) (\d{1,16}) (\d{1,16}) (\d{1,16}) (\S*)$/;
@@ -43,7 +46,8 @@ export function askReport(
     const cluster = clusterOf(response);
     const standing = parseStanding(response.header(HISTORY_HEADER.toLowerCase()));
     const source = parseRecoverySource(response.header(SOURCE_HEADER));
-    return cluster && { ...cluster, standing, ...(source && { source }) };
+    const predecessorIds = response.header(PREDECESSORS_HEADER)?.split(',');
+    return cluster && { ...cluster, standing, ...(source && { source, predecessorIds }) };
   };
   const question = { urls, path: '/members', headers: [[HISTORY_HEADER, '?']] } as const;
   return askMember(asking, question, parse, done);

@@ -16,6 +16,7 @@ const REGRESSIONS = [
   'recover: step 2 on all hosts, the stale one first',
   'recover: step 3 twice',
   'recover: step 2 with a mistyped peer URL',
+  'force: step 2 on all hosts, the stale one first',
   'undo a delete: step 1 with a mistyped peer URL',
 ];
 const random = createPrng(SEED);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { story } from './stage.js';
-import { rejoin } from './recoveries.js';
+import { IN_PLACE, rejoin } from './recoveries.js';
 
 const FORCE = '--force-new-cluster';
 
@@ -143,6 +143,25 @@ story('a second member is not forced beside the first', async (stage) => {
   await rejoin(b, a);
   await assertWhole([a, b]);
 });
+
+for (const raise of ['forced', 'recovered again'])
+  story(`an old member is not forced beside a recovery that was ${raise}`, async (stage) => {
+    const [a, b, c] = stage.hosts('abc');
+    await stage.bootstrap([a, b, c]);
+    await a.run('etcdctl put key acknowledged');
+    await stage.site.sleep(1000);
+    await stage.stop([a, b, c]);
+    await a.run(IN_PLACE);
+    await stage.start([a]);
+    await a.stop();
+    if (raise !== 'forced') await a.run(IN_PLACE);
+    await stage.start([a], raise === 'forced' ? FORCE : '');
+    b.start(FORCE);
+    const { error } = await b.refuses(/would split the cluster: cluster \w+ \(a\) has a quorum$/);
+    assert.match(error, /remove the flag and run "etcdctl member join"/);
+    await rejoin(b, a);
+    await assertWhole([a, b]);
+  });
 
 story('members that have given way do not act while the forced one is down', async (stage) => {
   const hosts = stage.hosts('abc');
