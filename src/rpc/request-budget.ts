@@ -20,6 +20,8 @@ export interface Flow {
   readonly callBytes: number;
   /** Of its large gRPC requests that are invited or have arrived (grpc/request-intake). */
   largeBytes: number;
+  /** The number of those in each size class. */
+  readonly largeCounts: number[];
   /** Whether it needs narrow windows, and who is notified when that changes. */
   isNarrow: boolean;
   readonly onNarrowChanged: (() => void) | undefined;
@@ -47,7 +49,14 @@ export class Flows {
     if (flow === undefined) {
       const onNarrowChanged = this.onNarrowChanged;
       const callBytes = method.isLight ? 0 : callBytesOf(this.budget.bytesMax);
-      flow = { bytes: 0, callBytes, largeBytes: 0, isNarrow: false, onNarrowChanged };
+      flow = {
+        bytes: 0,
+        callBytes,
+        largeBytes: 0,
+        largeCounts: [],
+        isNarrow: false,
+        onNarrowChanged,
+      };
       this.byMethod.set(method, flow);
     }
     return flow;

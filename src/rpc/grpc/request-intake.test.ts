@@ -114,6 +114,30 @@ test('smaller requests of the same method pass the backlog, one large response l
   assert.deepEqual(sizes, [2000, 200_000]);
 });
 
+test('a connection that exceeds its share still has one request of each size class', () => {
+  const world = new World();
+  const channel = world.connected();
+  world.send(channel, 100, MIB);
+  world.send(world.connected(), 100, MIB);
+  for (const sizeBytes of [2000, 2001, 200_000, 200_001]) world.send(channel, 1, sizeBytes);
+  const smaller = () => world.held.filter(({ request }) => request.length < MIB);
+  const sizes = () => smaller().map(({ request }) => request.length);
+  assert.deepEqual(sizes(), [2000, 200_000]);
+  for (const { call } of smaller()) call.respond(new Uint8Array());
+  world.settle();
+  assert.deepEqual(sizes().slice(2), [2001, 200_001]);
+});
+
+test('the first request of a size class waits for free memory', () => {
+  const world = new World();
+  const channels = Array.from({ length: 16 }, () => world.connected());
+  for (const channel of channels) world.send(channel, 1, MIB);
+  world.send(channels[15], 1, 200_000);
+  assert.equal(world.held.length, 16);
+  world.respond(1);
+  assert.equal(world.held.at(-1).request.length, 200_000);
+});
+
 test('another connection gets its share, and they take turns', () => {
   const world = new World();
   world.send(world.connected(), 100, MIB);

@@ -1,12 +1,20 @@
 // Leaves large unary requests with their clients until the server has memory for them.
 //
 // A request gets flow-control credit, its invitation, when the share of its flow allows it. Those that
-// wait are served fairly, by flow and size class. A new stream's window would still let 64 KiB of each
-// request in, so while a flow exceeds its share, its connection has narrow windows.
+// wait are served fairly, by flow and size class. A share shrinks as other flows grow, so one request of
+// each class needs only free memory, and does not wait until its flow has drained to the new share.
+//
+// A new stream's window would still let 64 KiB of each request in, so while a flow exceeds its share,
+// its connection has narrow windows.
 // Small requests fit those, and streams keep their whole window, so renewals and health checks
 // on that connection continue. The socket is always read.
 
-import { FairQueue, type Place, sizeClassOf } from '../../base/queues/fair-queue.js';
+import {
+  type Condition,
+  FairQueue,
+  type Place,
+  sizeClassOf,
+} from '../../base/queues/fair-queue.js';
 import type { TimerHandle, Timers } from '../../host/host.js';
 import type { Flow } from '../request-budget.js';
 
@@ -53,6 +61,7 @@ export class RequestIntake {
     request.place = this.waiting.group(flow).group(sizeClassOf(sizeBytes)).enter(request);
     this.stallTimer ??= this.timers.after(STALL_MS, () => this.checkStall());
     this.setNarrow(flow, true);
+    if (this.fitsAlone(request)) this.scheduleInvitations();
     return request;
   }
 
@@ -84,16 +93,21 @@ export class RequestIntake {
     return ownBytes <= freeBytes * FREE_SHARE || ownBytes + this.bytes === 0;
   }
 
+  /** Whether its flow holds no request of its size class, and there is memory for it. */
+  private fitsAlone({ flow, sizeBytes }: LargeRequest): boolean {
+    return !flow.largeCounts[sizeClassOf(sizeBytes)] && this.fits(0, sizeBytes);
+  }
+
   private count(request: LargeRequest, state: 'invited' | 'arrived'): void {
     request.state = state;
-    request.flow.largeBytes += request.sizeBytes;
+    chargeFlow(request, 1);
     this.bytes += request.sizeBytes;
     if (state === 'invited') this.expected.add(request);
   }
 
   private uncount(request: LargeRequest): void {
     if (request.state === 'waiting') request.place?.cancel();
-    else request.flow.largeBytes -= request.sizeBytes;
+    else chargeFlow(request, -1);
     this.release(request);
   }
 
@@ -102,15 +116,20 @@ export class RequestIntake {
     const wasExpected = this.expected.delete(request);
     if (wasExpected || request.state === 'arrived') this.bytes -= request.sizeBytes;
     this.hasProgress ||= wasExpected;
-    if (this.isScheduled || this.waiting.size === 0) return;
-    this.isScheduled = true;
-    this.timers.endOfTurn(() => this.invite());
+    this.scheduleInvitations();
   }
 
-  private invite(): void {
-    this.isScheduled = false;
-    const fits = ({ flow, sizeBytes }: LargeRequest): boolean =>
-      this.fits(flow.largeBytes, sizeBytes);
+  private scheduleInvitations(): void {
+    if (this.isScheduled || this.waiting.size === 0) return;
+    this.isScheduled = true;
+    this.timers.endOfTurn(() => {
+      this.isScheduled = false;
+      this.invite(({ flow, sizeBytes }) => this.fits(flow.largeBytes, sizeBytes));
+      this.invite((request, isLine) => !isLine || this.fitsAlone(request));
+    });
+  }
+
+  private invite(fits: Condition<LargeRequest>): void {
     for (;;) {
       const request = this.waiting.take(({ sizeBytes }) => sizeBytes, fits);
       if (request === undefined) return;
@@ -133,4 +152,10 @@ export class RequestIntake {
     flow.isNarrow = isNarrow;
     if (flow.onNarrowChanged !== undefined) this.timers.endOfTurn(flow.onNarrowChanged);
   }
+}
+
+function chargeFlow({ flow, sizeBytes }: LargeRequest, sign: 1 | -1): void {
+  const sizeClass = sizeClassOf(sizeBytes);
+  flow.largeBytes += sign * sizeBytes;
+  flow.largeCounts[sizeClass] = (flow.largeCounts[sizeClass] ?? 0) + sign;
 }
