@@ -113,7 +113,8 @@ for (const [name, binary, skip] of [
     assert.match(await migrate('--prefix=a/ --once').output(), /verified 4 keys/);
     const [first, none, other, second] = await leases();
     assert.deepEqual([first > 0n, none, other === first, second], [true, 0n, false, first]);
-    await until(async () => (await to.kv.get('a/3')) === undefined);
+    // A remaining TTL is in whole seconds, so the copy can expire first.
+    for (const { kv } of [to, from]) await until(async () => (await kv.get('a/3')) === undefined);
     const ttlOf = async (client, id) => (await client.rpc.lease.leaseTimeToLive({ id })).ttl;
     const ttl = await ttlOf(to, first);
     assert.ok(Math.abs(ttl - (await ttlOf(from, shared.id))) <= 2);
