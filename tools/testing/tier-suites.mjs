@@ -187,7 +187,9 @@ function startTests() {
 function testsOfEachNode() {
   const units = filesOf('quick').filter((file) => isIn(file, 'src', 'test/scenarios'));
   const ofHost = filesOf('slow').filter((file) => isIn(file, 'src/host'));
-  return [...unitTests(units), ...ofHost.map(test), ...startTests()];
+  const suites = [...unitTests(units), ...ofHost.map(test), ...startTests()];
+  // The full input counts run once, in suites of their own.
+  return suites.map((suite) => ({ ...suite, env: { ...suite.env, TEST_TIER: 'slow' } }));
 }
 
 /** The programs that the suite starts use this version too. */
