@@ -163,27 +163,36 @@ function runTimeMs([program, ...args]: readonly string[]): number {
   return performance.now() - startMs;
 }
 
+function commandFigures(command: readonly string[], emptyScript: string): Figures {
+  const runs = Array.from({ length: ETCDCTL_RUNS }, () => ({
+    putMs: runTimeMs(command),
+    emptyMs: runTimeMs([process.execPath, emptyScript]),
+  }));
+  const beforeMs = childrenCpuMs();
+  for (let run = 0; run < ETCDCTL_RUNS; run++) runTimeMs(command);
+  const putMs = median(runs.map((run) => run.putMs));
+  const emptyMs = median(runs.map((run) => run.emptyMs));
+  return {
+    'time, ms': putMs,
+    'CPU, ms': (childrenCpuMs() - beforeMs) / ETCDCTL_RUNS,
+    'time, in empty Node.js scripts': putMs / emptyMs,
+  };
+}
+
 export const ETCDCTL: Scenario = {
   isStandalone: true,
-  seconds: { round: 10 },
+  seconds: { round: 20 },
   setUp: onNewMember(async (member, { etcdctl, folder }) => {
     const script = join(folder, 'empty.cjs');
     writeFileSync(script, '');
     const command = [...etcdctl, ...targetOf(member), 'put', 'key', 'value'];
-    const runs = Array.from({ length: ETCDCTL_RUNS }, () => ({
-      putMs: runTimeMs(command),
-      emptyMs: runTimeMs([process.execPath, script]),
-    }));
-    const beforeMs = childrenCpuMs();
-    for (let run = 0; run < ETCDCTL_RUNS; run++) runTimeMs(command);
-    const putMs = median(runs.map((run) => run.putMs));
-    const emptyMs = median(runs.map((run) => run.emptyMs));
+    delete process.env.XDG_RUNTIME_DIR;
+    const uncached = commandFigures(command, script);
+    process.env.XDG_RUNTIME_DIR = folder;
+    runTimeMs(command);
     return {
-      'One `etcdctl put`': {
-        'time, ms': putMs,
-        'CPU, ms': (childrenCpuMs() - beforeMs) / ETCDCTL_RUNS,
-        'time, in empty Node.js scripts': putMs / emptyMs,
-      },
+      'One `etcdctl put`': commandFigures(command, script),
+      'One `etcdctl put`, without a code cache': uncached,
     };
   }),
 };
