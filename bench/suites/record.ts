@@ -73,8 +73,14 @@ function estimatedSeconds(name: string): number {
 
 /** Resolves with the samples, or with the reason for the failure. */
 function runScenario(job: Job): Promise<Samples | string> {
-  // Node reads these certificates at every start, which Go does not.
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  const env = {
+    ...process.env,
+    // Node reads these certificates at every start, which Go does not.
+    NODE_EXTRA_CA_CERTS: undefined,
+    // A scenario that measures a code cache sets its folder.
+    NODE_COMPILE_CACHE: undefined,
+    XDG_RUNTIME_DIR: undefined,
+  };
   const program = new URL('../record/rounds.js', import.meta.url);
   const child = fork(program, [JSON.stringify(job)], { detached: true, env });
   const killGroup = (): void => {
