@@ -4,12 +4,13 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { copyFileSync, symlinkSync } from 'node:fs';
+import { copyFileSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Client } from '../../../src/client/client.js';
+import { Authority } from '../../harness/authority.js';
 import { eventually } from '../../harness/eventually.js';
 import { temporaryFolder } from '../../harness/folders.js';
 import { ROOT } from '../../harness/oracles.js';
@@ -21,10 +22,12 @@ type Shell = (commands: string) => Promise<string>;
 const node = process.env.ON_CHART_NODE ? undefined : await import('./chart-node.js');
 const UPGRADE = `helm upgrade db ${CHART} --reuse-values --set ${OPEN}`;
 const ROLLOUT = 'kubectl rollout status statefulset/db';
+const ARCHIVE = 'file:///backup';
 const RECOVER = commandsOf('HELM.md', 'Recover from quorum loss');
 const CHECKS = {
   'the chart runs as a dependency': checkDependency,
   'the previous release upgrades and rolls back with no failed write': checkUpgrade,
+  'the previous release does so with TLS, a tenant and a backup': checkSecureUpgrade,
   'a deleted volume heals with no further command': checkAutoReplace,
   'the cluster recovers from one volume, and then from a snapshot file': checkRecovery,
   'a cluster recovers in the middle of an upgrade from the previous release': checkMixedRecovery,
@@ -85,10 +88,12 @@ async function checkDependency(sh: Shell): Promise<void> {
   assert.match(await targets('shop-etcd'), /^(shop-etcd-\d ?){3}$/);
 }
 
-async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
-  await sh(`helm install db ${CHART_1_1_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
-  const endpoints = [0, 1, 2].map((n) => `db-${n}.db-members.${namespace}.svc.cluster.local:2379`);
-  const client = new Client({ endpoints });
+function endpointsIn(namespace: string, scheme: string): string[] {
+  return [0, 1, 2].map((n) => `${scheme}://db-${n}.db-members.${namespace}.svc.cluster.local:2379`);
+}
+
+/** Runs `upgrade` and rolls it back, while the client writes. */
+async function rollOutUnderLoad(sh: Shell, client: Client, upgrade: string): Promise<void> {
   const uids = async () => (await sh('kubectl get pods -o jsonpath={..metadata.uid}')).split(' ');
   const failures: string[] = [];
   let writes = 0;
@@ -97,30 +102,68 @@ async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
     for (; !isDone; await pause(50))
       await client.kv.put(`w/${writes++}`, '').catch((error) => failures.push(String(error)));
   };
-  try {
-    await eventually(() => client.kv.put('key', 'kept'));
-    // The IDs change as they do on OpenShift.
-    const ids = '{"runAsUser":1000680000,"runAsGroup":0,"fsGroup":1000680000}';
-    const upgrade = `${UPGRADE} --set image.tag= --set-json 'podSecurityContext=${ids}'`;
-    const rollOut = async (): Promise<void> => {
-      for (const command of [upgrade, 'helm rollback db 1']) {
-        const before = await uids();
-        await sh(`${command} && ${ROLLOUT}`);
-        assert.equal(new Set([...before, ...(await uids())]).size, 6);
-      }
-    };
-    const rollouts = rollOut().finally(() => {
-      isDone = true;
-    });
-    await Promise.all([rollouts, write()]);
-  } finally {
-    client.close();
-  }
+  const rollOut = async (): Promise<void> => {
+    for (const command of [upgrade, 'helm rollback db 1']) {
+      const before = await uids();
+      await sh(`${command} && ${ROLLOUT}`);
+      assert.equal(new Set([...before, ...(await uids())]).size, 6);
+    }
+  };
+  await eventually(() => client.kv.count({ prefix: 'w/' }));
+  const rollouts = rollOut().finally(() => {
+    isDone = true;
+  });
+  await Promise.all([rollouts, write()]);
   console.log(`${writes} writes during the upgrade and the rollback`);
   assert.deepEqual(failures, []);
-  const count = await etcdctl(sh, 'db-0', 'get w/ --prefix --count-only -w fields');
-  assert.match(count, new RegExp(`"Count" : ${writes}$`, 'm'));
+  assert.equal(await client.kv.count({ prefix: 'w/' }), writes);
+}
+
+async function checkUpgrade(sh: Shell, namespace: string): Promise<void> {
+  await sh(`helm install db ${CHART_1_1_0} -f $VALUES --set image.tag=previous && ${ROLLOUT}`);
+  await etcdctl(sh, 'db-0', 'put key kept');
+  await using client = new Client({ endpoints: endpointsIn(namespace, 'http') });
+  // The IDs change as they do on OpenShift.
+  const ids = '{"runAsUser":1000680000,"runAsGroup":0,"fsGroup":1000680000}';
+  const upgrade = `${UPGRADE} --set image.tag= --set-json 'podSecurityContext=${ids}'`;
+  await rollOutUnderLoad(sh, client, upgrade);
   await assertThreeVoters(sh, 'db', 'kept');
+}
+
+async function checkSecureUpgrade(sh: Shell, namespace: string): Promise<void> {
+  const ca = new Authority(await sh('pwd'));
+  const extensions = [`subjectAltName=DNS:*.db-members.${namespace}.svc.cluster.local`];
+  const member = ca.issue('member', { subject: '/CN=member', extensions });
+  const alice = ca.issue('alice', { subject: '/CN=alice' });
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const metadata = { name: 'backup' };
+  const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec };
+  await sh(`echo '${JSON.stringify(claim)}' | kubectl create -f -
+    kubectl create secret generic db-root --from-literal=password=secret
+    kubectl create secret generic db-tls --from-file=ca.crt=${ca.cert} \\
+      --from-file=tls.crt=${member.cert} --from-file=tls.key=${member.key}
+    helm install db ${CHART_1_1_0} -f $VALUES --set image.tag=previous,auth.rootSecret=db-root \\
+      --set tls.serverSecret=db-tls,tls.peerSecret=db-tls \\
+      --set backup.url=${ARCHIVE},backup.claimName=backup
+    ${ROLLOUT}`);
+  for (const args of ['tenant add shop', 'user add alice:secret', 'tenant add-user shop alice'])
+    await etcdctl(sh, 'db-0', args);
+  await etcdctl(sh, 'db-0', 'put key kept');
+
+  const [caPem, certificatePem, keyPem] = [ca.cert, alice.cert, alice.key].map((path) =>
+    readFileSync(path, 'utf8'),
+  );
+  const tls = { caPem, certificatePem, keyPem };
+  await using client = new Client({ endpoints: endpointsIn(namespace, 'https'), tls });
+  await rollOutUnderLoad(sh, client, `helm upgrade db ${CHART} --reuse-values --set image.tag=`);
+  await assertThreeVoters(sh, 'db', 'kept');
+  assert.equal(await etcdctl(sh, 'db-0', 'get w/0'), '');
+
+  const { revision } = JSON.parse(await etcdctl(sh, 'db-0', 'get key -w json')).header;
+  const backup = (verb: string) => sh(`kubectl exec db-0 -- etcdutl backup ${verb} ${ARCHIVE}`);
+  const complete = new RegExp(`to revision ${revision} `);
+  await eventually(async () => assert.match(await backup('list'), complete), 1000);
+  console.log(await backup('verify'));
 }
 
 async function checkAutoReplace(sh: Shell): Promise<void> {
