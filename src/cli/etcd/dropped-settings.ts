@@ -119,8 +119,10 @@ function optionOfKey(section: string | undefined, name: string): OptionName | un
     const [key, parent] = inFile.split('.').reverse();
     if (parent === section) keys.set(key, option);
   }
-  const flag = `${SECTIONS.get(section)}-${name}`;
-  const exact = keys.get(name) ?? ROWS.get(flag)?.name ?? SUCCESSORS.get(flag);
+  // The peer section has keys that start with "client-" too, so that word names no port.
+  const bare = name.replace(/^client-/, '');
+  const flag = `${SECTIONS.get(section)}-${bare}`;
+  const exact = keys.get(name) ?? keys.get(bare) ?? ROWS.get(flag)?.name ?? SUCCESSORS.get(flag);
   return exact ?? keys.get(nearestName(name, [...keys.keys()]) ?? '') ?? optionNamed(name);
 }
 
