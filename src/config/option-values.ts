@@ -8,8 +8,10 @@ import type { OptionRow } from './option-row.js';
 import { isBoolean, parseDurationMs, parseInteger } from './flag-values.js';
 import { parseGates } from './gate-values.js';
 
-/** Of a browser extension or a desktop application, as in `tauri://localhost`. A mistyped `https` is not. */
-export const APPLICATION_SCHEME = /^(?![htps]+:|unixs?:)[a-z][a-z\d+.-]*:\/\//;
+/** Of a browser extension or a desktop application, as in `tauri://localhost`. `ws` and a mistyped `https` are not. */
+export const APPLICATION_SCHEME = /^(?!htt|[htps]+:|wss?:|unixs?:)[a-z][a-z\d+.-]*:\/\//;
+/** Go etcd's message for this blames the missing port. */
+const PATH_WITHOUT_PORT = /^https?:\/\/[^:/]+\//;
 const INT64_END = 2n ** 63n;
 const UINT64_END = 2n ** 64n;
 const UINT32_END = 2n ** 32n;
@@ -88,7 +90,9 @@ function uint32Complaint(text: string): string | undefined {
 /** etcd wants a port in each; browsers leave the usual ones out of what they send. */
 function originsComplaint(text: string): string | undefined {
   const all = text.split(',').map((url) => url.trim().replace(/:\*$/, ':80'));
-  const invalid = all.find((url) => APPLICATION_SCHEME.test(url) && !/:\/\/[^/]+$/.test(url));
+  const invalid = all.find((url) =>
+    APPLICATION_SCHEME.test(url) ? !/:\/\/[^/]+$/.test(url) : PATH_WITHOUT_PORT.test(url),
+  );
   if (invalid !== undefined) return `URL must have a host and no path: ${invalid}`;
   const urls = all.filter((url) => !APPLICATION_SCHEME.test(url));
   return urlsComplaint(urls.map((url) => (/^https?:\/\/[^:/]+$/.test(url) ? `${url}:80` : url)));

@@ -86,6 +86,10 @@ test('--cors takes the origins of browser extensions and desktop applications', 
   for (const [origin, cause] of [
     ['null', /scheme must be/],
     ['htps://app.example', /scheme must be/],
+    ['httos://app.example', /scheme must be/],
+    ['ws://app.example:80', /scheme must be/],
+    ['wss://app.example', /scheme must be/],
+    ['https://app.example/', /and no path/],
     ['file://', /must have a host/],
     ['tauri://localhost/', /and no path/],
   ])
