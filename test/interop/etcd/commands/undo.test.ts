@@ -170,6 +170,7 @@ test('undo reads compacted revisions from the backup', async (t) => {
   const url = pathToFileURL(`${member.dataDir}.archive`).href;
   const { client, ctl, lines, contents, commit } = await start(t, member, [`--backup-url=${url}`]);
   await untilArchived(url, 1);
+  assert.match((await lines(`undo b/ --from-backup=${url}`))[1], /^searched no revisions of one /);
   await commit(put('b/again', 'old'), put('b/plain', 'old'));
   await commit(del({ prefix: 'b/' }));
   await client.kv.compact(3, { physical: true });

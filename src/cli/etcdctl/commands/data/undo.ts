@@ -48,9 +48,10 @@ async function listDeletes(call: Invocation, client: Client, prefix: string): Pr
   if (rows.length === 0) call.out.line(`no deletes to undo under ${quoted(prefix)}`);
   if (deletes.leasedKeys > 0)
     call.out.line(`not listed: ${keyCountText(deletes.leasedKeys)} that had a lease`);
+  const searched = first > last ? 'no revisions' : `revisions ${first} to ${last}`;
   if (call.flags.isGiven('from-backup'))
     call.out.line(
-      `searched revisions ${first} to ${last} of one timeline; for others, see "etcdutl backup list" and add --timeline`,
+      `searched ${searched} of one timeline; for others, see "etcdutl backup list" and add --timeline`,
     );
   else if (first > 1)
     call.out.line(`deletes before revision ${first} have been compacted; use --from-backup URL`);
