@@ -89,7 +89,7 @@ test('--cors takes the origins of browser extensions and desktop applications', 
     ['httos://app.example', /scheme must be/],
     ['ws://app.example:80', /scheme must be/],
     ['wss://app.example', /scheme must be/],
-    ['https://app.example/', /and no path/],
+    ['https://first.example/,https://second.example/', /and no path: https:..first/],
     ['file://', /must have a host/],
     ['tauri://localhost/', /and no path/],
   ])

@@ -197,6 +197,7 @@ test('a misplaced or misspelled key names its place', async () => {
     ['security: {auth-token: jwt}', 'auth-token'],
     [`${client}: {client_cert_auht: true}`, `${client}.client-cert-auth`],
     [`${client}: {crl-file: a}`, 'client-crl-file'],
+    [`${client}: {client_key_file: a}`, `${client}.client-key-file`],
     [`${client}: {client-crl-file: a}`, 'client-crl-file'],
     [`${peer}: {client-crl-file: a}`, 'peer-crl-file'],
     [`${peer}: {peer-crl-file: a}`, 'peer-crl-file'],
