@@ -65,10 +65,13 @@ export function droppedSettingError(
   if (dropped === undefined) return undefined;
   const { problem, option } = dropped;
   if (option === undefined) return `${problem}; correct its name, or remove it`;
-  const place = read.isFile
-    ? `${ROWS.get(option)?.inFile ?? option} in the file`
-    : variableOf(option);
+  const place = read.isFile ? placeInFile(option) : variableOf(option);
   return `${problem}; set ${place} instead, or remove it`;
+}
+
+function placeInFile(option: OptionName): string {
+  const key = ROWS.get(option)?.inFile ?? option;
+  return key.includes('.') ? `${key} in the file` : `${key} at the top level of the file`;
 }
 
 /** The flags and variables, which a configuration file overrides. */

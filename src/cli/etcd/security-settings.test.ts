@@ -210,13 +210,10 @@ test('a misplaced or misspelled key names its place', async () => {
     ['discovery-config: {client: {secure: {ca-cert: a}}}', 'discovery-config.client.secure.cacert'],
     [`name: a\n---\n${peer}: {auto-tls: true}`, `${peer}.auto-tls`],
     [`${peer}: {auto-tls: true}\n${peer}: {}`, `${peer}.auto-tls`],
-  ])
-    await assertRefused(
-      new RegExp(`^the key .* no effect.*; set ${place} in the file`),
-      '',
-      {},
-      file,
-    );
+  ]) {
+    const where = place.includes('.') ? 'in the file' : 'at the top level of the file';
+    await assertRefused(new RegExp(`^the key .* no effect.*; set ${place} ${where}`), '', {}, file);
+  }
   const unknown = `${client}: {allowed-cn: [a]}`;
   await assertRefused(/allowed-cn" has no effect.*correct its name/, '', {}, unknown);
   for (const file of [
@@ -256,9 +253,19 @@ test('a misspelled or removed variable names the right one', async () => {
 test('a data directory that the file does not apply is refused, unless the member has data', async (t) => {
   const root = temporaryFolder(t, 'beside');
   const file = `name: ${root}/a`;
-  await assertRefused(/^ETCD_DATA_DIR .* set data-dir in/, '', { ETCD_DATA_DIR: '/volume' }, file);
-  await assertRefused(/^--wal-dir .* set wal-dir in/, '--wal-dir=/volume', {}, file);
-  await assertRefused(/"datadir" .* set data-dir in/, '', {}, `${file}\ndatadir: /volume`);
+  await assertRefused(
+    /^ETCD_DATA_DIR .* set data-dir at the top level/,
+    '',
+    { ETCD_DATA_DIR: '/volume' },
+    file,
+  );
+  await assertRefused(/^--wal-dir .* set wal-dir at the top level/, '--wal-dir=/volume', {}, file);
+  await assertRefused(
+    /"datadir" .* set data-dir at the top level/,
+    '',
+    {},
+    `${file}\ndatadir: /volume`,
+  );
   await settingsOf('--data-dir=/volume', {}, `data-dir: ${root}/other`);
   await settingsOf(`--data-dir=${root}/a.etcd/`, {}, file);
   mkdirSync(join(root, 'a.etcd/member'), { recursive: true });
@@ -270,7 +277,7 @@ test('initial members that the file does not apply are refused, unless the membe
   const file = `data-dir: ${root}`;
   const members = 'default=http://localhost:2380,b=http://b:2380';
   const flag = `--initial-cluster=${members}`;
-  await assertRefused(/^--initial-cluster .* set initial-cluster in/, flag, {}, file);
+  await assertRefused(/^--initial-cluster .* set initial-cluster at the top level/, flag, {}, file);
   await assertRefused(/^ETCD_DISCOVERY_SRV /, '', { ETCD_DISCOVERY_SRV: 'example' }, file);
   await settingsOf(flag, {}, `${file}\ninitial-cluster: ${members}`);
   await settingsOf('--initial-cluster=a=http://a:2380', {}, file);

@@ -106,10 +106,10 @@ test('--certs-dir expands to flags, or names the mistake', async (t) => {
   assert.ok((await tell(leftover.slice(0, -1))).settings);
   const withFile = (flags, variables, text = 'name: a') =>
     tell(['--config-file=a.yml', ...flags], variables, text);
-  assert.match((await withFile([dir], {})).words, /a.yml; set certs-dir in the file/);
+  assert.match((await withFile([dir], {})).words, /a.yml; set certs-dir at the top level/);
   assert.match(
     (await withFile([], { ETCD_CERTS_DIR: 'a' })).words,
-    /a.yml; set certs-dir in the file/,
+    /a.yml; set certs-dir at the top level/,
   );
   const { settings } = await withFile([], {}, `certs-dir: ${pki.path('members/m1')}`);
   assert.deepEqual(

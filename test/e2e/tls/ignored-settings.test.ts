@@ -112,7 +112,11 @@ ${more}`,
   write('');
   await assertRefused([...file, '--client-cert-auth'], { cwd }, advice);
   await assertRefused(file, { cwd, env }, advice);
-  await assertRefused([...file, '--audit-log=audit.log'], { cwd }, /set audit-log in the file/);
+  await assertRefused(
+    [...file, '--audit-log=audit.log'],
+    { cwd },
+    /set audit-log at the top level/,
+  );
   write('client-cert-auth: true');
   await assertRefused(file, { cwd }, advice);
   write('  client-cert-auth: true\n  trusted-ca-file: ca.pem\naudit-log: audit.log');
