@@ -170,8 +170,11 @@ test('undo reads compacted revisions from the backup', async (t) => {
   const url = pathToFileURL(`${member.dataDir}.archive`).href;
   const { client, ctl, lines, contents, commit } = await start(t, member, [`--backup-url=${url}`]);
   await untilArchived(url, 1);
-  assert.match((await lines(`undo b/ --from-backup=${url}`))[1], /^searched no revisions of one /);
+  const searched = async () => (await lines(`undo b/ --from-backup=${url}`))[1];
+  assert.match(await searched(), /^searched no revisions of one /);
   await commit(put('b/again', 'old'), put('b/plain', 'old'));
+  await untilArchived(url, 2);
+  assert.match(await searched(), /^searched revisions 2 to 2 of one /);
   await commit(del({ prefix: 'b/' }));
   await client.kv.compact(3, { physical: true });
   await client.kv.put('b/again', 'new');
